@@ -1,7 +1,7 @@
 //! The components. Only `main.rs` uses this layer.
 //!
 //! Components render properties and call back with a
-//! [`Command`](lightcone_model::command::Command). [`app::start`] passes it to the
+//! [`Command`](lightcone_model::page::command::Command). [`app::start`] passes it to the
 //! [`Page`](lightcone_model::page::Page).
 
 #[macro_use]

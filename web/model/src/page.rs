@@ -6,17 +6,22 @@
 
 mod animation_frame;
 mod canvases;
-mod commands;
+pub mod command;
 mod downloads;
 mod frame_throttle;
+pub mod jobs;
 mod keys;
 mod messages;
 mod notices;
 mod open_run;
+pub mod panel_layout;
+pub mod parts;
+pub mod platform;
+mod routing;
 mod run_identity;
 mod saved_files;
 mod saving;
-mod screen;
+pub mod screen;
 mod startup;
 mod theme;
 mod url_sync;
@@ -39,20 +44,20 @@ pub(crate) use workers::NO_WORKERS_MESSAGE;
 pub use workers::WorkerRole;
 
 use crate::Store;
-use crate::command::{Command, MenuRequest, RunDialog};
-use crate::controllers::{
+use crate::features::imported::ImportedScreen;
+use crate::features::{
     challenge, documents, embed, experiment, explore, export, guide, history_check, log_viewer,
     memory_trace, presentation, program, script,
 };
-use crate::imported::ImportedScreen;
-use crate::panel_layout::PanelLayout;
-use crate::platform::{Callback, Platform, Region, callback};
-use crate::screen::ScreenState;
-use crate::work::WorkStore;
+use crate::persistence::work::WorkStore;
+use command::{Command, MenuRequest, RunDialog};
 use frame_throttle::FrameThrottle;
 use lightcone_diagram::theme::Theme;
 use lightcone_guides::glossary::Glossary;
 use lightcone_scenario::Labs;
+use panel_layout::PanelLayout;
+use platform::{Callback, Platform, Region, callback};
+use screen::ScreenState;
 use std::rc::Rc;
 use url_sync::UrlState;
 

@@ -5,73 +5,53 @@
 //! are in `cursor`, `view`, `acting`, `editing`, `branching`, `links`, `live`, `present`,
 //! `talk` and `timeline`.
 
-mod acting;
-mod branching;
-mod cursor;
-mod cut;
-mod debugger;
-mod detail;
-mod drawing;
-mod editing;
-mod effects;
-mod explanations;
-mod forecast;
-mod framing;
-mod holding;
+mod command;
+pub mod descriptions;
+mod document;
 pub(crate) mod links;
-mod live;
-mod live_speed;
 mod lookahead;
-mod manual_answers;
-mod moments;
-mod overview;
-mod planned_actions;
-mod playback;
-mod present;
-mod question;
-mod rebuild;
-mod script;
-mod search;
-mod selection;
-mod story;
-mod talk;
+mod player;
+pub mod requests;
 #[cfg(test)]
 mod tests;
-mod timeline;
-mod traffic;
-mod undo;
 mod view;
-mod viewport;
 
-pub use cursor::{RECORDS_MAX, SeekProgress};
-pub use cut::CutTool;
-pub use debugger::{Debugger, ProcessVariables};
-pub use detail::{DetailSettings, LaneSettings};
-pub use drawing::{
+pub use command::{SessionCommand, ViewCommand};
+pub use document::branch_tree::saved::SavedSession;
+pub(crate) use document::branch_tree::saved::WorkLink;
+pub use document::branch_tree::{Branch, BranchId, BranchTree, CompareTarget, NAME_CHARS_MAX};
+pub use document::compare_settings;
+pub use document::comparison::{Comparison, FirstDifference, unique_records};
+pub use document::debugger::{Debugger, ProcessVariables};
+pub use document::drawing::{
     DrawCommand, LanePoint, can_draw, first_free_point, lane_point_of, message_text,
     unused_message_text,
 };
-pub use holding::{HeldMessage, held_messages_to, message_route};
+pub use document::editing::NameTarget;
+pub use document::holding::{HeldMessage, held_messages_to, message_route};
+pub(crate) use document::planned_actions::action_label;
+pub use document::planned_actions::{ActionRow, network_change_name, parse_millis_as_us};
+pub use document::undo::UndoHistory;
 pub use links::ViewSettings;
-pub use live::LIVE_RECORDS_MAX;
 pub(crate) use lookahead::{completed_run, last_significant_arrival_us, run_at_latest_record};
-pub(crate) use planned_actions::action_label;
-pub use planned_actions::{ActionRow, network_change_name, parse_millis_as_us};
-pub use playback::{PACES, Playback};
-pub(crate) use question::OpenQuestion;
-pub use question::QuestionState;
-pub use search::SearchState;
-pub use selection::Selection;
-pub use story::{StepEdit, StoryState, StoryStep};
-pub use traffic::TrafficHalt;
-pub use undo::UndoHistory;
-pub use viewport::Viewport;
+pub use player::cursor::{RECORDS_MAX, SeekProgress};
+pub use player::live::LIVE_RECORDS_MAX;
+pub use player::playback::{PACES, Playback};
+pub use player::traffic::TrafficHalt;
+pub use requests::DrawnArrow;
+pub use view::cut::CutTool;
+pub use view::detail::{DetailSettings, LaneSettings};
+pub(crate) use view::question::OpenQuestion;
+pub use view::question::QuestionState;
+pub use view::search::SearchState;
+pub use view::selection::Selection;
+pub use view::story::{StepEdit, StoryState, StoryStep};
+pub use view::viewport::Viewport;
 
-use crate::branches::{BranchId, BranchTree, Comparison};
-use debugger::HandlerCache;
-use explanations::Explanations;
-use forecast::Forecast;
-use framing::FramingState;
+use document::debugger::HandlerCache;
+use document::rebuild::Rebuild;
+use document::script::ScriptState;
+use document::undo::RunCache;
 use lightcone_diagram::{self as diagram, DiagramIndex, Timeline};
 use lightcone_engine::Run;
 use lightcone_figures::{ViewId, ViewSource};
@@ -82,15 +62,15 @@ use lightcone_scenario::{Labs, Scenario};
 use lightcone_spec::{BuiltinScenario, ClockLabels, Program};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Frame, Panel, Status};
-use live::LiveState;
-use overview::OverviewState;
-use present::PresentCache;
-use rebuild::Rebuild;
-use script::ScriptState;
+use player::live::LiveState;
 use std::cell::OnceCell;
 use std::sync::atomic::{AtomicU32, Ordering};
-use timeline::TimelineKey;
-use undo::RunCache;
+use view::explanations::Explanations;
+use view::forecast::Forecast;
+use view::framing::FramingState;
+use view::overview::OverviewState;
+use view::present::PresentCache;
+use view::timeline::TimelineKey;
 
 /// A run with more processes opens without clock labels.
 const LABELLED_PROCESSES_MAX: usize = 10;
@@ -138,7 +118,7 @@ pub struct Session {
     /// Whether a call to `window.lightcone` is making the current changes.
     is_script_acting: bool,
     /// `None` unless an audience sees the run.
-    talk: Option<talk::Talk>,
+    talk: Option<player::talk::Talk>,
     /// Whether the user has chosen to draw in the diagram.
     drawing: bool,
     /// See [`new_run_generation`].

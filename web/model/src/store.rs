@@ -1,6 +1,6 @@
 //! Shared state with a version counter, so that components can compare properties cheaply.
 
-use super::session::Session;
+use crate::session::Session;
 use std::cell::{Cell, Ref, RefCell};
 use std::rc::Rc;
 

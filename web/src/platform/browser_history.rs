@@ -1,7 +1,7 @@
 //! Entries of the browser's history. Each has an id, because two entries can have the same address.
 
 use super::window::window;
-use lightcone_model::platform::HistoryEntryId;
+use lightcone_model::page::platform::HistoryEntryId;
 use wasm_bindgen::JsValue;
 
 /// The id of the current entry; `None` if the user has just followed a link or typed an address.

@@ -10,7 +10,7 @@ use super::window::{document, window};
 use js_sys::{Array, Object, Promise, Reflect, Uint8Array};
 use lightcone_export::picture::png::with_printed_width;
 use lightcone_export::picture::source::attach;
-use lightcone_model::platform::{Callback, FigureFile};
+use lightcone_model::page::platform::{Callback, FigureFile};
 use lightcone_split::split_point;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};

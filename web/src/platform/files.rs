@@ -2,8 +2,8 @@
 
 use lightcone_base::decode::{DecodedText, check_size};
 use lightcone_export::picture::source::decode_source;
-use lightcone_model::memory_trace::FileId;
-use lightcone_model::platform::{Callback, DecodedFiles};
+use lightcone_model::features::memory_trace::FileId;
+use lightcone_model::page::platform::{Callback, DecodedFiles};
 use lightcone_split::split_point;
 use std::cell::RefCell;
 use wasm_bindgen_futures::{JsFuture, spawn_local};

@@ -3,7 +3,7 @@
 
 use super::python;
 use js_sys::Promise;
-use lightcone_model::parts::Part;
+use lightcone_model::page::parts::Part;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 

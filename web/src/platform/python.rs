@@ -16,7 +16,7 @@ use gloo_timers::callback::Timeout;
 use js_sys::{Array, Promise, Uint8Array};
 use lightcone_labs::program;
 use lightcone_labs::program::Interpreter;
-use lightcone_model::platform::StoppedLoad;
+use lightcone_model::page::platform::StoppedLoad;
 use lightcone_python_rpc::{
     Call, Failure, Request, RequestHeader, Response, StopReason, decode, encode,
 };

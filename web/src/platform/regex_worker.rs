@@ -4,8 +4,8 @@
 use super::worker::{WorkerHandle, absolute_url};
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Object, Reflect, Uint32Array};
-use lightcone_model::log_viewer::{MatchJob, Utf16Matches};
-use lightcone_model::platform::{Guard, Listener};
+use lightcone_model::features::log_viewer::{MatchJob, Utf16Matches};
+use lightcone_model::page::platform::{Guard, Listener};
 use wasm_bindgen::prelude::*;
 use web_sys::Worker;
 

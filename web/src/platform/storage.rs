@@ -1,7 +1,7 @@
 //! Local and session storage.
 
 use super::window::window;
-use lightcone_model::storage::{Storage, StorageArea};
+use lightcone_model::persistence::storage::{Storage, StorageArea};
 
 pub(crate) struct WebStorage;
 

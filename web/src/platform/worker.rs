@@ -5,8 +5,8 @@ use super::window::document;
 use gloo_timers::callback::Timeout;
 use js_sys::{Object, Reflect};
 use lightcone_labs::BUILT_IN;
-use lightcone_model::jobs::{JobRunner, WorkerMessage};
-use lightcone_model::parts::Part;
+use lightcone_model::page::jobs::{JobRunner, WorkerMessage};
+use lightcone_model::page::parts::Part;
 use lightcone_split::split_point;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -79,7 +79,7 @@ impl WorkerHandle {
     }
 }
 
-impl lightcone_model::platform::Worker for WorkerHandle {
+impl lightcone_model::page::platform::Worker for WorkerHandle {
     fn set_paused(&self, paused: bool) {
         let _ = self
             .worker

@@ -6,13 +6,15 @@ use crate::ui::forms::LinkForm;
 use crate::ui::script::NameForm;
 use lightcone_base::format::{capitalised, format_ms};
 use lightcone_diagram::Orientation;
-use lightcone_model::command::{
-    Command, DrawnArrow, MenuRequest, MenuTarget, SessionCommand, ViewCommand, disabled_reason,
-    move_lane_command,
+use lightcone_model::Model;
+use lightcone_model::features::actions::faults;
+use lightcone_model::features::actions::situation_requests;
+use lightcone_model::page::command::{
+    Command, MenuRequest, MenuTarget, disabled_reason, move_lane_command,
 };
-use lightcone_model::script::NameTarget;
-use lightcone_model::session::{Session, message_route};
-use lightcone_model::{Model, faults, requests};
+use lightcone_model::session::{
+    DrawnArrow, NameTarget, Session, SessionCommand, ViewCommand, message_route, requests,
+};
 use lightcone_spec::DELAY_US_MIN;
 use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, MessageChange, MessageSelector};
@@ -202,7 +204,7 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
         .collect();
     // Adding a server or a broker concerns the processes of the lab's first role.
     if s.run().role(node) == s.run().role(0) {
-        let situations = requests::situation_requests(s).into_iter();
+        let situations = situation_requests(s).into_iter();
         entries.extend(situations.map(|(name, command)| MenuEntry::new(name, command)));
     }
     entries.extend(faults.map(entry));

@@ -8,7 +8,7 @@ macro_rules! deferred {
         fn mount(child: yew::virtual_dom::VChild<$component>) -> yew::Html {
             child.into()
         }
-        if $crate::platform::has_part(lightcone_model::parts::Part::DETAILS) {
+        if $crate::platform::has_part(lightcone_model::page::parts::Part::DETAILS) {
             mount(yew::html_nested!(<$component $($rest)*))
         } else {
             yew::Html::default()

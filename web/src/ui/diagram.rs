@@ -17,7 +17,7 @@ pub(crate) use cut::CutBar;
 pub(crate) use drawing::DrawingBar;
 pub(crate) use lane_buttons::lane_action_buttons;
 pub(crate) use legend::{Legend, SymbolIcon};
-pub(crate) use lightcone_model::canvas_state::SceneRef;
+pub(crate) use lightcone_model::features::diagram::canvas_state::SceneRef;
 pub(crate) use search::{SearchBox, SearchField, render_hits};
 pub(crate) use tooltip::EventTooltip;
 pub(crate) use wheel::{WHEEL_LINE_PX, wheel_command, wheel_factor};

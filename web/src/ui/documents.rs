@@ -12,9 +12,9 @@ use crate::ui::controls::{event_value, manual_link, select_option, selected_inde
 use lightcone_diagram::svg::{with_unique_ids, write_plain};
 use lightcone_diagram::theme::Theme;
 use lightcone_export::picture;
-use lightcone_model::command::Command;
-use lightcone_model::documents::ExerciseId;
+use lightcone_model::features::documents::ExerciseId;
 use lightcone_model::page::Page;
+use lightcone_model::page::command::Command;
 use lightcone_split::split_point;
 use web_sys::Element;
 use yew::prelude::*;

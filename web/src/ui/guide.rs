@@ -10,8 +10,8 @@ pub(crate) use panel::GuidePanel;
 
 use crate::ui::controls::send;
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::guide::{GuideCommand, GuidePlayer};
+use lightcone_model::features::guide::{GuideCommand, GuidePlayer};
+use lightcone_model::page::command::Command;
 use lightcone_model::page::{Page, PageMode};
 use lightcone_split::split_point;
 use yew::prelude::*;

@@ -8,9 +8,11 @@ pub(crate) use verdict::{render_error, render_file_verdict, render_test_verdict}
 
 use crate::ui::imported::{FileCanvas, Gesture, line_link};
 use lightcone_consistency::describe_operation;
-use lightcone_model::command::Command;
-use lightcone_model::history_check::{HistoryCheckModel, HistoryCheckState, HistoryCommand};
-use lightcone_model::imported::ImportedFile;
+use lightcone_model::features::history_check::{
+    HistoryCheckModel, HistoryCheckState, HistoryCommand,
+};
+use lightcone_model::features::imported::ImportedFile;
+use lightcone_model::page::command::Command;
 use yew::prelude::*;
 
 pub(crate) fn render_diagram(

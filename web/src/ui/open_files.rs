@@ -2,12 +2,12 @@
 
 use crate::platform;
 use lightcone_log_import::MaelstromTest;
-use lightcone_model::command::Command;
-use lightcone_model::controllers::open_files::open_test;
-use lightcone_model::memory_trace::FileId;
+use lightcone_model::features::memory_trace::FileId;
+use lightcone_model::features::open_files::open_test;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::parts::Part;
+use lightcone_model::page::platform::Platform;
 use lightcone_model::page::{Message, Page};
-use lightcone_model::parts::Part;
-use lightcone_model::platform::Platform;
 use lightcone_split::split_point;
 use std::rc::Rc;
 use web_sys::{ClipboardEvent, DragEvent, FileSystemEntry};

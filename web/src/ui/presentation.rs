@@ -9,12 +9,12 @@ use crate::ui::controls::{Dropdown, Magnification, menu_choice, send};
 use crate::ui::forms::FaultButtons;
 use crate::ui::panels::rules_summary;
 use crate::ui::screen::{broken_warning, system_button};
-use lightcone_model::command::{Command, LayoutCommand};
-use lightcone_model::controllers::presentation::{self, Caption, SpeakerCue};
-use lightcone_model::guide::{GuideCommand, SlideTarget};
+use lightcone_model::features::guide::{GuideCommand, SlideTarget};
+use lightcone_model::features::presentation::{self, Caption, SpeakerCue};
 use lightcone_model::page::Page;
-use lightcone_model::panel_layout::MainArea;
-use lightcone_model::screen::{ScreenCommand, ViewId};
+use lightcone_model::page::command::{Command, LayoutCommand};
+use lightcone_model::page::panel_layout::MainArea;
+use lightcone_model::page::screen::{ScreenCommand, ViewId};
 use lightcone_split::split_point;
 use yew::prelude::*;
 

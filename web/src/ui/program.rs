@@ -14,9 +14,9 @@ pub(crate) use panel::ProgramPanel;
 use variables::VariablesView;
 
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::controllers::program::current_rejected_edit;
+use lightcone_model::features::program::current_rejected_edit;
 use lightcone_model::page::Page;
+use lightcone_model::page::command::Command;
 use lightcone_split::split_point;
 use yew::prelude::*;
 

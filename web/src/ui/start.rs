@@ -13,11 +13,11 @@ use crate::ui::screen::{
 use lightcone_diagram::theme::Theme;
 use lightcone_labs::LABS;
 use lightcone_labs::program::examples;
-use lightcone_model::command::Command;
-use lightcone_model::guide::{GuideResults, GuideSource, TOUR};
-use lightcone_model::program::ProgramCommand;
-use lightcone_model::thumbnail::card_link;
-use lightcone_model::work::{EarlierVersion, Item, Kind, WorkStore};
+use lightcone_model::features::guide::{GuideResults, GuideSource, TOUR};
+use lightcone_model::features::program::ProgramCommand;
+use lightcone_model::features::start::thumbnail::card_link;
+use lightcone_model::page::command::Command;
+use lightcone_model::persistence::work::{EarlierVersion, Item, Kind, WorkStore};
 use lightcone_spec::LabSummary;
 use std::collections::BTreeMap;
 use std::rc::Rc;

@@ -1,9 +1,9 @@
 //! The notice and the progress bar.
 
 use crate::ui::controls::send;
-use lightcone_model::command::Command;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::parts::Part;
 use lightcone_model::page::{Page, Progress};
-use lightcone_model::parts::Part;
 use web_sys::HtmlTextAreaElement;
 use yew::prelude::*;
 

@@ -18,8 +18,8 @@ use lightcone_figures::system::{
     describe_network,
 };
 use lightcone_model::Model;
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::session::{RecordIdsCacheKey, Session};
+use lightcone_model::page::command::Command;
+use lightcone_model::session::{RecordIdsCacheKey, Session, SessionCommand};
 use lightcone_trace::frame::Frame;
 use std::rc::Rc;
 use web_sys::{Element, HtmlElement};

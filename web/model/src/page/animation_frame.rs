@@ -1,13 +1,13 @@
 //! The work of each animation frame: playback, time-sliced tasks and painting.
 
+use super::command::Command;
+use super::platform::CanvasId;
 use super::saving::mark_as_viewed;
+use super::screen::Section;
 use super::{Message, Page, PageMode, SAVE_FILE_BUTTON};
-use crate::branches::{BranchCommand, CompareTarget};
-use crate::command::Command;
-use crate::controllers::{branches, challenge, guide, history_check, imported, script};
-use crate::platform::CanvasId;
-use crate::screen::Section;
-use crate::session::{LIVE_RECORDS_MAX, RECORDS_MAX, SeekProgress, Session};
+use crate::features::branches::{self, BranchCommand};
+use crate::features::{challenge, guide, history_check, imported, script};
+use crate::session::{CompareTarget, LIVE_RECORDS_MAX, RECORDS_MAX, SeekProgress, Session};
 use lightcone_base::format::{format_amount, with_thousands};
 use lightcone_guides::glossary::Glossary;
 use lightcone_spec::TIME_US_MAX;

@@ -1,8 +1,8 @@
 //! The sizes of the canvases, and the scenes last painted on them.
 
-use crate::canvas_state::SceneRef;
-use crate::imported::ImportedKind;
-use crate::platform::{CanvasId, Platform};
+use super::platform::{CanvasId, Platform};
+use crate::features::diagram::canvas_state::SceneRef;
+use crate::features::imported::ImportedKind;
 use lightcone_diagram::Orientation;
 use lightcone_diagram::legend::{DiagramNote, LegendSymbol};
 use lightcone_diagram::scene::Scene;

@@ -1,9 +1,9 @@
 //! Holds messages back until the code that handles them has been downloaded.
 
+use super::command::{Command, Effect, SupersededBy};
+use super::parts::{self, Part};
 use super::{Message, Page};
-use crate::command::{Command, Effect, SupersededBy};
-use crate::parts::{self, Part};
-use crate::program::ProgramCommand;
+use crate::features::program::ProgramCommand;
 
 const RETRY_BUTTON: (&str, Command) = ("Try again", Command::RetryDownload);
 

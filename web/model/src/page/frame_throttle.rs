@@ -1,7 +1,7 @@
 //! Measures the time between frames and throttles the rendering of panels.
 
 use super::Message;
-use crate::platform::{Guard, Platform};
+use super::platform::{Guard, Platform};
 use crate::session::Session;
 use lightcone_trace::RecordId;
 use std::rc::Rc;

@@ -1,14 +1,15 @@
 //! Keyboard shortcuts, modelled on video players.
 
 use super::Page;
-use crate::branches::BranchCommand;
-use crate::command::{Command, LayoutCommand, SessionCommand, ViewCommand};
-use crate::controllers::{branches, imported, presentation};
-use crate::imported::ImportedFile;
-use crate::lane_actions::next_request;
-use crate::panel_layout::MainArea;
-use crate::screen::ScreenCommand;
-use crate::script::ScriptCommand;
+use super::command::{Command, LayoutCommand};
+use super::panel_layout::MainArea;
+use super::screen::ScreenCommand;
+use crate::features::actions::lane_actions::next_request;
+use crate::features::branches::{self, BranchCommand};
+use crate::features::imported::{self, ImportedFile};
+use crate::features::presentation;
+use crate::features::script::ScriptCommand;
+use crate::session::{SessionCommand, ViewCommand};
 
 /// A key press that no element has handled.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

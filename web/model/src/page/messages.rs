@@ -1,13 +1,13 @@
 //! Everything that can happen to the page, and the work that follows each event.
 
 use super::canvases::DiagramSizeKey;
+use super::command::{Command, Effect, ProgramBudget};
+use super::jobs::WorkerMessage;
+use super::parts::Part;
 use super::{KeyPress, Page, PageMode, RunIdentity, WorkerRole};
-use crate::command::{Command, Effect, ProgramBudget};
-use crate::controllers::open_files::message_for_paste;
-use crate::controllers::{guide, script};
-use crate::jobs::WorkerMessage;
-use crate::parts::Part;
-use crate::program::ProgramCommand;
+use crate::features::open_files::message_for_paste;
+use crate::features::program::ProgramCommand;
+use crate::features::{guide, script};
 use crate::session::Session;
 use lightcone_guides::glossary::Glossary;
 use std::rc::Rc;

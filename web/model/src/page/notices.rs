@@ -2,9 +2,9 @@
 //! previous one.
 
 use super::Message;
-use crate::command::Command;
-use crate::export::QuickExport;
-use crate::platform::{Guard, Platform};
+use super::command::Command;
+use super::platform::{Guard, Platform};
+use crate::features::export::QuickExport;
 use std::rc::Rc;
 
 /// Offered when a run is too long for a link or for the page.

@@ -1,13 +1,12 @@
 //! Replaces the open run with a scenario, a new run or the same run with another setup.
 
-use super::screen::load_saved_layout;
+use super::command::Command;
+use super::screen::handlers::load_saved_layout;
 use super::{Page, PageMode};
-use crate::branches::{BranchCommand, compare_settings};
-use crate::command::Command;
-use crate::controllers::experiment;
-use crate::controllers::{guide, program, script};
-use crate::log_viewer::to_sentence;
-use crate::session::Session;
+use crate::features::branches::BranchCommand;
+use crate::features::log_viewer::to_sentence;
+use crate::features::{experiment, guide, program, script};
+use crate::session::{Session, compare_settings};
 use lightcone_base::format::identifier_to_words;
 use lightcone_base::json::repair;
 use lightcone_scenario::Scenario;

@@ -5,7 +5,7 @@
 //! twice rebuild the run too, so a command is dropped only if what it is about has been replaced.
 
 use super::Page;
-use crate::command::{Command, Subject};
+use super::command::{Command, Subject};
 use crate::session::RecordIdsCacheKey;
 use lightcone_protocol::Lab;
 use lightcone_scenario::Scenario;

@@ -1,8 +1,8 @@
 //! Stores the files that the user has opened across a reload.
 
 use super::Page;
-use crate::saved_file::SavedFile;
-use crate::storage::StorageArea;
+use crate::persistence::saved_file::SavedFile;
+use crate::persistence::storage::StorageArea;
 
 impl Page {
     /// Stores an opened file; `None` removes it.

@@ -1,16 +1,15 @@
 //! Saves the open run as work, and finds the saved run that an address refers to.
 
 use super::Page;
-use crate::branches::SavedSession;
-use crate::command::{Command, SessionCommand};
-use crate::controllers::guide;
-use crate::guide::GuideSource;
-use crate::outgoing::has_own_program;
-use crate::platform::Platform;
-use crate::session::Session;
-use crate::share_link::{Link, holds_run};
-use crate::storage::StorageArea;
-use crate::work::{Item, Kind, NOT_SAVED_WARNING, Version, WorkCommand, hash, stored_items};
+use super::command::Command;
+use super::platform::Platform;
+use crate::features::guide::{self, GuideSource};
+use crate::features::start::WorkCommand;
+use crate::persistence::outgoing::has_own_program;
+use crate::persistence::share_link::{Link, holds_run};
+use crate::persistence::storage::StorageArea;
+use crate::persistence::work::{Item, Kind, NOT_SAVED_WARNING, Version, hash, stored_items};
+use crate::session::{SavedSession, Session, SessionCommand};
 use lightcone_scenario::Scenario;
 
 /// Starts the address of a run that is only in this browser.

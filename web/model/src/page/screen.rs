@@ -1,243 +1,381 @@
-//! Opens and closes the parts of the lab screen, and stores their arrangement.
+//! What the lab screen shows around the diagram: two panes or a tool, and a column of sections.
+//!
+//! A *pane* is one of the two places below the diagram: 0 is the left one, and 1 the right one. It
+//! shows a *view*, such as a table or the system, which a [`ViewId`] identifies. The *lesson's*
+//! views are those that a guide's step or the scenario is about.
 
-use super::{Page, PageMode};
-use crate::canvas_state::SceneRef;
-use crate::command::{LayoutCommand, ViewCommand};
-use crate::controllers::{imported, log_viewer};
-use crate::imported::ImportedScreen;
-use crate::log_viewer::LogCommand;
-use crate::panel_layout::{MainArea, PanelLayout, PanelSlot};
-use crate::platform::Region;
-use crate::screen::{ScreenCommand, Section, Sheet, Tool, ViewId};
-use crate::storage::{Storage, StorageArea};
+pub(super) mod handlers;
 
-pub(super) const TOOL_STORAGE_KEY: &str = "lightcone.panels";
+use crate::session::Session;
+use crate::session::descriptions::mentioned_panel;
+use lightcone_guides::GuideStep;
+use lightcone_program::VARIABLES_VIEW;
+use lightcone_trace::frame::Panel;
 
-/// Storage key prefix; the lab id follows.
-const LAYOUT_STORAGE_PREFIX: &str = "lightcone.layout.";
+pub use lightcone_figures::ViewId;
 
-/// A lab's stored layout.
-pub(super) fn load_saved_layout(storage: &dyn Storage, lab: &str) -> PanelLayout {
-    storage
-        .read(StorageArea::Local, &format!("{LAYOUT_STORAGE_PREFIX}{lab}"))
-        .map(|text| PanelLayout::from_text(&text))
-        .unwrap_or_default()
+const LEFT_PANE: usize = 0;
+const RIGHT_PANE: usize = 1;
+
+/// A tool takes the place of both panes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Tool {
+    Events,
+    Metrics,
+    /// The consistency check of client operations.
+    History,
+    MemoryTrace,
+    Branches,
+    Explore,
 }
 
-impl Page {
-    pub(crate) fn handle_screen_command(&mut self, command: ScreenCommand) {
-        match command {
-            ScreenCommand::OpenTool(tool) => {
-                if tool.is_none() && self.layout.main_area == MainArea::Whole {
-                    self.handle_layout_command(LayoutCommand::SetMainArea(MainArea::Diagram));
-                }
-                self.open_tool(tool);
+impl Tool {
+    /// All tools, with the id for storage and styles, and the title.
+    pub const ALL: [(Tool, &'static str, &'static str); 6] = [
+        (Tool::Events, "events", "Events"),
+        (Tool::Metrics, "metrics", "Metrics"),
+        (Tool::History, "history", "History"),
+        (Tool::MemoryTrace, "memory", "Memory trace"),
+        (Tool::Branches, "branches", "Branches"),
+        (Tool::Explore, "explore", "Explore"),
+    ];
+
+    pub fn id(self) -> &'static str {
+        Tool::ALL
+            .iter()
+            .find(|(tool, ..)| *tool == self)
+            .map_or("", |(_, id, _)| id)
+    }
+
+    pub fn title(self) -> &'static str {
+        Tool::ALL
+            .iter()
+            .find(|(tool, ..)| *tool == self)
+            .map_or("", |(.., title)| title)
+    }
+}
+
+/// A part of the column beside the diagram. Each has a short form and an expanded one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Section {
+    /// Shown only while it is expanded.
+    Settings,
+    Steps,
+    Network,
+    Request,
+    Why,
+    Rules,
+}
+
+impl Section {
+    /// The section that contains a part of the page, as guides and embeds name it.
+    pub fn of_part(part: &str) -> Option<Section> {
+        Some(match part {
+            "act" => Section::Request,
+            "network" | "faults" => Section::Network,
+            "setup" => Section::Settings,
+            "inspect" => Section::Why,
+            "rules" | "switches" => Section::Rules,
+            _ => return None,
+        })
+    }
+}
+
+/// What a phone shows below the diagram.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Sheet {
+    /// One pane, or the tool.
+    #[default]
+    Pane,
+    Section(Section),
+    /// The editor.
+    Code,
+    Script,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum ScreenCommand {
+    /// `None` returns to the panes.
+    OpenTool(Option<Tool>),
+    /// Shows a view in the left (0) or right (1) pane.
+    SetPane(usize, ViewId),
+    /// Makes a view the main picture, whatever the panes show.
+    Enlarge(ViewId),
+    Expand(Section, bool),
+    ShowSheet(Sheet),
+    /// Moves the focus to the menus of faults, which a narrow screen has to show first.
+    SkipToFaults,
+    Search {
+        open: bool,
+    },
+}
+
+#[derive(Default)]
+pub struct ScreenState {
+    pub tool: Option<Tool>,
+    /// The view that the user has chosen for each pane.
+    chosen_views: [Option<ViewId>; 2],
+    /// The pane that was set last, which is the one that a phone shows.
+    last_pane: Option<usize>,
+    /// The views that a guide's step names.
+    pub guide_views: Vec<ViewId>,
+    expanded: Vec<Section>,
+    pub sheet: Sheet,
+    pub is_search_open: bool,
+    /// Whether a step was added since the last render.
+    pub has_new_step: bool,
+}
+
+/// The lab's own views, then those of every lab.
+pub fn all_views(s: &Session) -> impl Iterator<Item = ViewId> {
+    let own = s.panels().iter().map(ViewId::of_panel);
+    own.chain(ViewId::COMMON)
+}
+
+/// The view that sums up this one and another, as "Votes and logs" does for "Logs".
+pub fn combined_view(s: &Session, view: &ViewId) -> Option<ViewId> {
+    let (title, parts) = s.lab().script_profile().combined_view?;
+    let combined = ViewId::Own(title.into());
+    let is_part = parts.iter().any(|part| view.is_own(part));
+    (is_part && has_view(s, &combined)).then_some(combined)
+}
+
+/// Whether it is the view of a program's variables.
+pub fn is_variables(view: &ViewId) -> bool {
+    view.is_own(VARIABLES_VIEW)
+}
+
+/// The views that the lab asks for.
+pub(crate) fn lab_panes(s: &Session) -> [ViewId; 2] {
+    let titles = s.lab().spec().screen.panes;
+    titles.map(|title| s.view_titled(title))
+}
+
+pub(crate) fn links_to_view(s: &Session, step: &GuideStep, view: &ViewId) -> bool {
+    step.linked_views()
+        .any(|title| s.view_titled(title) == *view)
+}
+
+pub(crate) fn has_view(s: &Session, view: &ViewId) -> bool {
+    ViewId::COMMON.contains(view) || view.panel(s.panels()).is_some()
+}
+
+/// Pictures go into the narrow left pane, and tables into the wide right one.
+fn preferred_pane(s: &Session, view: &ViewId) -> usize {
+    let panel = view.panel(s.panels());
+    let is_picture = matches!(panel, Some(Panel::Graph { .. } | Panel::Ring { .. }));
+    if is_picture || matches!(view, ViewId::System | ViewId::Relation) {
+        LEFT_PANE
+    } else {
+        RIGHT_PANE
+    }
+}
+
+/// The pane of the main view. A program's main view is its first, and a lab's is its second.
+fn main_pane(s: &Session) -> usize {
+    if s.program().is_some() {
+        LEFT_PANE
+    } else {
+        RIGHT_PANE
+    }
+}
+
+impl ScreenState {
+    /// The screen at the start of a guide's step.
+    pub(crate) fn for_guide(guide_views: Vec<ViewId>) -> ScreenState {
+        ScreenState {
+            guide_views,
+            ..ScreenState::default()
+        }
+    }
+
+    pub fn is_expanded(&self, section: Section) -> bool {
+        self.expanded.contains(&section)
+    }
+
+    pub(crate) fn has_expanded_section(&self) -> bool {
+        !self.expanded.is_empty()
+    }
+
+    pub(crate) fn set_expanded(&mut self, section: Section, is_expanded: bool) {
+        self.expanded.retain(|other| *other != section);
+        if is_expanded {
+            self.expanded.push(section);
+        }
+    }
+
+    pub(crate) fn collapse_sections(&mut self) {
+        self.expanded.clear();
+    }
+
+    /// Puts a view into a pane. `shown` are the views in the panes now. If the other pane has the
+    /// view, the two swap.
+    pub(crate) fn set_pane(&mut self, shown: [ViewId; 2], pane: usize, view: ViewId) {
+        self.chosen_views = shown.clone().map(Some);
+        if shown[1 - pane] == view {
+            self.chosen_views.swap(0, 1);
+        }
+        self.chosen_views[pane] = Some(view);
+        self.last_pane = Some(pane);
+        self.tool = None;
+    }
+
+    pub(crate) fn forget_views(&mut self) {
+        self.chosen_views = [None, None];
+        self.last_pane = None;
+        self.guide_views.clear();
+    }
+
+    /// The views that a guide's step or the scenario is about.
+    fn lesson_views(&self, s: &Session) -> Vec<ViewId> {
+        let builtin = s.builtin().filter(|builtin| !builtin.is_introduction());
+        let lesson = builtin.map_or(&[][..], |builtin| builtin.lesson);
+        let mentioned = builtin.and_then(|builtin| mentioned_panel(builtin.watch, s.panels()));
+        let titled =
+            |titles: &[&str]| Vec::from_iter(titles.iter().map(|title| s.view_titled(title)));
+
+        let candidates = [
+            self.guide_views.clone(),
+            titled(lesson),
+            titled(mentioned.as_slice()),
+        ];
+        for mut views in candidates {
+            views.retain(|view| has_view(s, view));
+            views.truncate(2);
+            if !views.is_empty() {
+                return views;
             }
-            ScreenCommand::SetPane(_, view) if self.enlarged_view().is_some() => self.enlarge(view),
-            ScreenCommand::SetPane(pane, view) => {
-                self.screen.set_pane(self.panes(), pane, view);
-                self.open_tool(None);
-            }
-            ScreenCommand::Enlarge(view) => self.enlarge(view),
-            ScreenCommand::Expand(section, true) => self.expand_section(section),
-            ScreenCommand::Expand(section, false) => {
-                self.screen.set_expanded(section, false);
-                if section == Section::Settings {
-                    self.screen.sheet = Sheet::Pane;
-                }
-            }
-            ScreenCommand::ShowSheet(sheet) => self.screen.sheet = sheet,
-            ScreenCommand::SkipToFaults => {
-                self.screen.sheet = Sheet::Section(Section::Network);
-                self.platform.focus_after_render(Region::Faults);
-            }
-            ScreenCommand::Search { open: true } => {
-                self.screen.is_search_open = true;
-                self.platform.focus(Region::SearchField);
-                self.platform.focus_after_render(Region::SearchField);
-            }
-            ScreenCommand::Search { open: false } => {
-                self.screen.is_search_open = false;
-                if self.log_viewer.is_open() {
-                    log_viewer::handle(self, LogCommand::Search(String::new()));
-                } else {
-                    self.store
-                        .change(|s| s.handle_view_command(ViewCommand::Search(String::new())));
-                }
-                self.platform.focus(Region::Diagram);
-            }
         }
+        Vec::new()
     }
 
-    fn enlarge(&mut self, view: ViewId) {
-        self.layout.main_view = Some(view);
-        self.open_tool(None);
-        let area = match self.layout.main_area {
-            MainArea::Diagram => MainArea::Views,
-            area => area,
-        };
-        self.handle_layout_command(LayoutCommand::SetMainArea(area));
-    }
-
-    /// Shows a tool, or with `None` the panes, even if their area was closed.
-    pub(crate) fn open_tool(&mut self, tool: Option<Tool>) {
-        self.screen.tool = tool;
-        self.screen.sheet = Sheet::Pane;
-        if !self.mode.is_embedded() {
-            self.reopen(PanelSlot::Below);
-            self.platform.storage().replace(
-                StorageArea::Session,
-                TOOL_STORAGE_KEY,
-                tool.map(Tool::id),
-            );
+    /// The views in the two panes: the user's, else the lesson's, else the lab's best.
+    pub fn panes(&self, s: &Session) -> [ViewId; 2] {
+        if let [Some(left), Some(right)] = &self.chosen_views
+            && has_view(s, left)
+            && has_view(s, right)
+        {
+            return [left.clone(), right.clone()];
         }
+        self.default_panes(s)
     }
 
-    /// Expands a section and scrolls to it, even if it was closed.
-    pub(crate) fn expand_section(&mut self, section: Section) {
-        self.screen.set_expanded(section, true);
-        self.screen.sheet = Sheet::Section(section);
-        if !self.mode.is_embedded() {
-            self.reopen(PanelSlot::Section(section));
-            let region = match section {
-                Section::Settings => Region::SettingsSection,
-                Section::Rules => Region::RulesSection,
-                _ => return,
-            };
-            // A phone would lose sight of the diagram.
-            if self.is_phone() {
-                self.platform.scroll_into_view(region)
-            } else {
-                self.platform.scroll_to_top(region)
+    /// The panes that a guide's step needs, or else the main one. They stay if the user puts other
+    /// views into them.
+    pub(crate) fn panes_for_step(&self, s: &Session, step: &GuideStep) -> [bool; 2] {
+        let panes = self.default_panes(s);
+        let is_needed =
+            |view: &ViewId| self.guide_views.contains(view) || links_to_view(s, step, view);
+        let needed = panes.each_ref().map(is_needed);
+        if needed.contains(&true) {
+            return needed;
+        }
+        let lesson = self.lesson_views(s);
+        let main = lesson.first().unwrap_or(&panes[main_pane(s)]);
+        panes.each_ref().map(|view| view == main)
+    }
+
+    fn default_panes(&self, s: &Session) -> [ViewId; 2] {
+        let mut panes = lab_panes(s);
+        if !panes.iter().all(|view| has_view(s, view)) {
+            let first = s.panels().first();
+            panes = [
+                ViewId::System,
+                first.map_or(ViewId::ClockTable, ViewId::of_panel),
+            ];
+        }
+
+        // Give each of the lesson's views a pane, without replacing another one of them.
+        let lesson = self.lesson_views(s);
+        for view in &lesson {
+            if !panes.contains(view) {
+                let preferred = preferred_pane(s, view);
+                let is_taken = lesson.contains(&panes[preferred]);
+                let pane = if is_taken { 1 - preferred } else { preferred };
+                panes[pane] = view.clone();
             }
         }
+        panes
     }
 
-    pub(crate) fn show_step_editor(&mut self, has_new_step: bool) {
-        self.expand_section(Section::Steps);
-        self.screen.has_new_step = has_new_step;
+    /// Whether a pane has nothing to show, and neither the user nor a guide has asked for it.
+    pub(crate) fn is_pane_unused(&self, s: &Session, pane: usize, view: &ViewId) -> bool {
+        // An exception erases the variables, but their view has its traceback.
+        let is_debugging = is_variables(view) && s.run().is_violated();
+        s.is_view_unused(view)
+            && !is_debugging
+            && self.last_pane != Some(pane)
+            && !self.guide_views.contains(view)
     }
 
-    /// Otherwise the user's text would be taken for shortcuts. A timer would not do: Yew lets
-    /// timers run between rendering a component and its children.
-    pub(crate) fn focus_new_step_after_render(&mut self) {
-        if std::mem::take(&mut self.screen.has_new_step) {
-            self.platform.select_step_text();
+    /// The panes beside the editor, where the variables matter more than a program's second view.
+    pub(crate) fn debugger_panes(&self, s: &Session) -> [ViewId; 2] {
+        let mut panes = self.panes(s);
+        if self.last_pane.is_none()
+            && self.guide_views.is_empty()
+            && !panes.iter().any(is_variables)
+        {
+            panes[RIGHT_PANE] = ViewId::Own(VARIABLES_VIEW.into());
         }
+        panes
     }
 
-    /// On a small screen, scrolls back to the diagram after a panel below it has changed what it
-    /// shows.
-    pub(crate) fn scroll_to_diagram(&self) {
-        if self.platform.is_narrow_screen() {
-            self.platform.scroll_into_view(Region::DiagramCard);
-        }
-    }
-
-    pub(crate) fn reopen(&mut self, slot: PanelSlot) {
-        if !self.layout.is_open(slot) {
-            self.layout.toggle(slot);
-        }
-    }
-
-    /// Whether the page has the layout for phones, which shows one pane or section at a time.
-    pub fn is_phone(&self) -> bool {
-        self.platform.is_narrow_screen()
-            && (self.mode == PageMode::Normal || self.imported_kind().is_some())
-    }
-
-    /// Whether the panes or a tool take the diagram's place.
-    pub fn is_diagram_covered(&self) -> bool {
-        match self.imported_file() {
-            Some(file) => !file.has_diagram() || file.is_format_form_open(),
-            None => self.shown_tool() == Some(Tool::MemoryTrace),
-        }
-    }
-
-    /// The name under which the arrangement is stored. Imported files share one.
-    fn layout_id(&self) -> &'static str {
-        if self.imported_kind().is_some() {
-            "imported"
-        } else {
-            self.store.read().lab().spec().id
-        }
-    }
-
-    /// Starts afresh after a change between a run and an imported file.
-    pub(crate) fn reset_screen(&mut self) {
-        if self.mode == PageMode::Normal {
-            self.layout = load_saved_layout(self.platform.storage(), self.layout_id());
-        }
-        self.screen.sheet = Sheet::Pane;
-        self.screen.is_search_open = false;
-        self.screen.collapse_sections();
-        self.imported = ImportedScreen::default();
-        self.export.dialog_options = None;
-        self.dialogs.context_menu = None;
-        self.canvases.scenes().iter().for_each(SceneRef::clear);
-        self.canvases.invalidate_diagram();
-    }
-
-    /// Closes whatever is shown instead of the diagram.
-    pub(crate) fn uncover_diagram(&mut self) {
-        imported::close(self);
-        if self.is_diagram_covered() || self.screen.tool.is_some_and(|tool| !self.has_tool(tool)) {
-            self.open_tool(None);
-        }
-    }
-
-    /// Applies a layout command and stores the result.
-    pub(crate) fn handle_layout_command(&mut self, command: LayoutCommand) {
-        match command {
-            LayoutCommand::MoveSplitter(edge, size) => self.layout.set_size(edge, size),
-            LayoutCommand::ResetSplitter(edge) => self.layout.reset_size(edge),
-            LayoutCommand::TogglePanel(slot) => self.layout.toggle(slot),
-            LayoutCommand::SetMainArea(MainArea::Diagram) => {
-                self.layout.main_area = MainArea::Diagram;
-            }
-            LayoutCommand::SetMainArea(area) => {
-                self.layout.main_area = area;
-                self.reopen(PanelSlot::Below);
-            }
-            LayoutCommand::ResetLayout => self.layout = PanelLayout::default(),
-        }
-        if !self.layout.is_open(PanelSlot::Below) {
-            self.layout.main_area = MainArea::Diagram;
-        }
-        if !self.mode.is_embedded() {
-            let lab = self.layout_id();
-            self.platform.storage().write(
-                StorageArea::Local,
-                &format!("{LAYOUT_STORAGE_PREFIX}{lab}"),
-                &self.layout.to_text(),
-            );
-        }
-    }
-
-    pub fn has_tool(&self, tool: Tool) -> bool {
-        let capabilities = *self.store.read().lab().capabilities();
-        match tool {
-            Tool::MemoryTrace => capabilities.memory_trace.is_some(),
-            Tool::History => capabilities.history,
-            _ => true,
-        }
-    }
-
-    /// Opens the tool that was open before a reload. Older versions stored the ids of several tabs.
-    pub(crate) fn restore_tool(&mut self, stored: Option<String>) {
-        let is_stored = |id: &str| {
-            stored
+    /// The pane to show where only one fits. A comparison needs a table.
+    pub(crate) fn single_pane(&self, s: &Session) -> usize {
+        let of_lesson = || {
+            self.panes(s)
                 .iter()
-                .flat_map(|ids| ids.split(' '))
-                .any(|stored| stored == id)
+                .position(|view| self.lesson_views(s).first() == Some(view))
         };
-        let found = Tool::ALL
-            .into_iter()
-            .find(|(tool, id, _)| is_stored(id) && self.has_tool(*tool));
-        self.open_tool(found.map(|(tool, ..)| tool));
-        // Released versions listed the actions in a tool.
-        if is_stored("acts") {
-            crate::controllers::script::show(self, true);
+        let of_lab = || {
+            self.panes(s)
+                .iter()
+                .rposition(|view| !is_variables(view) && view.panel(s.panels()).is_some())
+        };
+        self.last_pane
+            .or_else(of_lesson)
+            .or_else(|| s.comparison().and_then(|_| of_lab()))
+            .unwrap_or(LEFT_PANE)
+    }
+
+    /// The views below a presented diagram. A projector has little room, so there are only those
+    /// that the user or the lesson asks for. With `has_room`, there is at least the main one.
+    pub(crate) fn presented_views(&self, s: &Session, has_room: bool) -> Vec<ViewId> {
+        if let Some(pane) = self.last_pane {
+            return vec![self.panes(s)[pane].clone()];
         }
+        let mut views = self.lesson_views(s);
+        if self.guide_views.is_empty() {
+            views.truncate(1);
+        }
+        let main = self.panes(s)[main_pane(s)].clone();
+        if views.is_empty() && has_room && !s.is_view_unused(&main) {
+            views.push(main);
+        }
+        views
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::session::default_session;
+
+    #[test]
+    fn choosing_the_view_of_the_other_pane_swaps_the_panes() {
+        let s = default_session();
+        let mut screen = ScreenState::default();
+        let [left, right] = screen.panes(&s);
+        screen.set_pane(screen.panes(&s), 0, right.clone());
+        assert_eq!(screen.panes(&s), [right, left]);
+    }
+
+    #[test]
+    fn a_view_that_the_lab_does_not_have_gives_way_to_its_best_views() {
+        let s = default_session();
+        let mut screen = ScreenState::default();
+        let best = screen.panes(&s);
+        screen.set_pane(screen.panes(&s), 1, ViewId::Own("Votes and logs".into()));
+        assert_eq!(screen.panes(&s), best);
     }
 }

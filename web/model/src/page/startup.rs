@@ -1,23 +1,23 @@
 //! Builds the page from the URL and from what earlier visits have stored.
 
 use super::frame_throttle::FrameThrottle;
-use super::screen::{TOOL_STORAGE_KEY, load_saved_layout};
+use super::platform::Platform;
+use super::screen::ScreenState;
+use super::screen::handlers::{TOOL_STORAGE_KEY, load_saved_layout};
 use super::theme::initial_theme;
 use super::url_sync::{UrlState, initial_session, is_start_url};
 use super::{Canvases, Dialogs, Downloads, Notices, PROGRAM_COMMAND_BUDGET_MS, Page, PageMode};
 use crate::Store;
-use crate::canvas_state::SceneRef;
-use crate::controllers::memory_trace::MEMORY_TRACE_STORAGE_KEY;
-use crate::controllers::{
-    challenge, documents, embed, experiment, explore, export, guide, history_check, imported,
-    log_viewer, memory_trace, presentation, program, script,
+use crate::features::diagram::canvas_state::SceneRef;
+use crate::features::imported::{self, ImportedScreen};
+use crate::features::memory_trace::{self, MEMORY_TRACE_STORAGE_KEY};
+use crate::features::{
+    challenge, documents, embed, experiment, explore, export, guide, history_check, log_viewer,
+    presentation, program, script,
 };
-use crate::imported::ImportedScreen;
-use crate::platform::Platform;
-use crate::screen::ScreenState;
+use crate::persistence::storage::StorageArea;
+use crate::persistence::work::WorkStore;
 use crate::session::Session;
-use crate::storage::StorageArea;
-use crate::work::WorkStore;
 use std::cell::Cell;
 use std::rc::Rc;
 

@@ -1,8 +1,8 @@
 //! The light or dark theme, which follows the system until somebody chooses one.
 
 use super::Page;
-use crate::platform::Platform;
-use crate::storage::StorageArea;
+use super::platform::Platform;
+use crate::persistence::storage::StorageArea;
 use lightcone_diagram::theme::Theme;
 
 const THEME_STORAGE_KEY: &str = "lightcone.theme";

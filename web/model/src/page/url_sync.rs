@@ -8,17 +8,18 @@
 //! or the run behind the start screen or behind a guide or program that is still loading.
 
 use super::notices::SAVE_FILE_BUTTON;
+use super::parts::Part;
+use super::platform::{Callback, Guard, HistoryEntryId, Platform};
 use super::saving::{Address, mark_as_viewed, resolve_address, stored_run_fragment};
 use super::{Message, Page, PageMode};
-use crate::branches::SavedSession;
-use crate::controllers::{documents, experiment, export, guide, program, script as script_panel};
-use crate::log_viewer::to_sentence;
-use crate::outgoing::{Channel, copy_notice, outgoing};
-use crate::parts::Part;
-use crate::platform::{Callback, Guard, HistoryEntryId, Platform};
-use crate::session::{ScenarioCacheKey, Session, UndoHistory, default_scenario, landing_session};
-use crate::share_link::{self, Link, LinkTarget, join_sentences};
-use crate::work::{Kind, WorkStore};
+use crate::features::log_viewer::to_sentence;
+use crate::features::{documents, experiment, export, guide, program, script as script_panel};
+use crate::persistence::outgoing::{Channel, copy_notice, outgoing};
+use crate::persistence::share_link::{self, Link, LinkTarget, join_sentences};
+use crate::persistence::work::{Kind, WorkStore};
+use crate::session::{
+    SavedSession, ScenarioCacheKey, Session, UndoHistory, default_scenario, landing_session,
+};
 use lightcone_program::Edition;
 use lightcone_scenario::{Labs, Scenario};
 use lightcone_script as script;
@@ -559,7 +560,9 @@ fn session_from_link(platform: &dyn Platform, hash: &str) -> LinkResult {
             )
             .map(|session| (session, None)),
             None => {
-                let available = crate::guide::builtin_names().collect::<Vec<_>>().join(", ");
+                let available = crate::features::guide::builtin_names()
+                    .collect::<Vec<_>>()
+                    .join(", ");
                 Err(format!(
                     "The link cannot be opened: there is no guide “{}”. Available guides: \
                      {available}.",

@@ -1,14 +1,14 @@
 //! Decides which parts of the lab screen are shown.
 //!
-//! [`crate::screen`] defines sections, panes, views, tools and sheets.
+//! [`crate::page::screen`] defines sections, panes, views, tools and sheets.
 
-use super::{Page, PageMode};
-use crate::controllers::{presentation, program};
-use crate::guide::GuidePlayer;
-use crate::panel_layout::{MainArea, PanelSlot};
-use crate::screen::{
+use super::panel_layout::{MainArea, PanelSlot};
+use super::screen::{
     Section, Sheet, Tool, ViewId, all_views, combined_view, has_view, is_variables, lab_panes,
 };
+use super::{Page, PageMode};
+use crate::features::guide::GuidePlayer;
+use crate::features::{presentation, program};
 use lightcone_base::format::with_thousands;
 use lightcone_diagram::Orientation;
 use lightcone_trace::frame::Panel;

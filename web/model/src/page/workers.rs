@@ -1,8 +1,8 @@
 //! Starts workers.
 
+use super::jobs::Job;
+use super::platform::Worker;
 use super::{Message, Page};
-use crate::jobs::Job;
-use crate::platform::Worker;
 use std::rc::Rc;
 
 pub(crate) const NO_WORKERS_MESSAGE: &str =

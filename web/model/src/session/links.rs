@@ -5,13 +5,11 @@
 //! cursor's time), `e` (its position among the records), `b` (the built-in scenario that the run
 //! began as), `n` (the branch's name), `moment` and `live`.
 
-use super::Session;
-use super::moments::Moments;
-use super::playback::SPEEDS;
-use super::viewport::WINDOW_SPAN_MIN;
-use crate::branches::SavedSession;
-use crate::branches::WorkLink;
-use crate::share_link::{Link, join_sentences};
+use super::player::moments::Moments;
+use super::player::playback::SPEEDS;
+use super::view::viewport::WINDOW_SPAN_MIN;
+use super::{SavedSession, Session, WorkLink};
+use crate::persistence::share_link::{Link, join_sentences};
 use lightcone_diagram::{Axis, DetailLevel, Orientation, lane_order};
 use lightcone_scenario::{Labs, Scenario};
 use lightcone_spec::{ClockLabels, TIME_US_MAX};

@@ -1,11 +1,24 @@
 //! Combines the features into the view of the diagram, and keeps them in step with each other.
 
-use super::explanations::RecordKey;
-use super::forecast::{Forecast, has_content};
-use super::framing::{FramingKey, FramingState, is_overview};
-use super::viewport::window_covering;
-use super::{CutTool, SearchState, Session};
-use crate::command::ViewCommand;
+pub(super) mod cut;
+pub(super) mod detail;
+pub(super) mod explanations;
+pub(super) mod forecast;
+pub(super) mod framing;
+pub(super) mod overview;
+pub(super) mod present;
+pub(super) mod question;
+pub(super) mod search;
+pub(super) mod selection;
+pub(super) mod story;
+pub(super) mod timeline;
+pub(super) mod viewport;
+
+use super::view::explanations::RecordKey;
+use super::view::forecast::{Forecast, has_content};
+use super::view::framing::{FramingKey, FramingState, is_overview};
+use super::view::viewport::window_covering;
+use super::{CutTool, SearchState, Session, ViewCommand};
 use lightcone_diagram::{
     self as diagram, Axis, AxisScale, DetailLevel, DetailRequest, DiagramIndex, DiagramView,
     Framing, IdleGap, KeyEvent, LINK_LAYER, Mode, is_dense,

@@ -5,12 +5,13 @@ use crate::helpers::{
     pause_at_ms, record_id, records, saved, shown_ms, textbook,
 };
 use crate::tab::Tab;
-use lightcone_model::branches::compare_tables::TableComparison;
-use lightcone_model::branches::{BranchCommand, CompareTarget};
-use lightcone_model::command::{Command, DrawnArrow, SessionCommand};
+use lightcone_model::features::branches::BranchCommand;
+use lightcone_model::features::branches::compare_tables::TableComparison;
+use lightcone_model::features::script::ScriptCommand;
+use lightcone_model::page::command::Command;
 use lightcone_model::page::{KeyTarget, run_link};
-use lightcone_model::script::ScriptCommand;
-use lightcone_model::work::Kind;
+use lightcone_model::persistence::work::Kind;
+use lightcone_model::session::{CompareTarget, DrawnArrow, SessionCommand};
 use serde_json::json;
 
 #[test]

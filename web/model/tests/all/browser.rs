@@ -6,17 +6,17 @@ use lightcone_core::scenario::Labs;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::theme::Theme;
 use lightcone_export::picture::source::decode_source;
-use lightcone_model::jobs::{Job, JobRunner, WorkerMessage};
-use lightcone_model::log_viewer::{MatchJob, Utf16Matches};
-use lightcone_model::memory_trace::FileId;
+use lightcone_model::features::log_viewer::{MatchJob, Utf16Matches};
+use lightcone_model::features::memory_trace::FileId;
 use lightcone_model::page::Message;
-use lightcone_model::parts::Part;
-use lightcone_model::platform::{
+use lightcone_model::page::jobs::{Job, JobRunner, WorkerMessage};
+use lightcone_model::page::parts::Part;
+use lightcone_model::page::platform::{
     Callback, CanvasId, DeckFile, DecodedFiles, FigureFile, Guard, HistoryEntryId, Listener,
     Platform, PngImage, Region, StoppedLoad, Worker,
 };
+use lightcone_model::persistence::storage::{Storage, StorageArea};
 use lightcone_model::session::Session;
-use lightcone_model::storage::{Storage, StorageArea};
 use percent_encoding::percent_decode_str;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};

@@ -5,13 +5,14 @@ use crate::tab::Tab;
 use lightcone_core::spec::LinkChange;
 use lightcone_diagram::Caption;
 use lightcone_engine::story::Story;
-use lightcone_model::branches::BranchCommand;
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::controllers::experiment::ExperimentCommand;
-use lightcone_model::faults::partition_options;
-use lightcone_model::requests::{AutomaticRequest, common_options, situation_requests};
-use lightcone_model::script::{NameTarget, ScriptCommand, empty_script};
-use lightcone_model::session::{DrawCommand, network_change_name};
+use lightcone_model::features::actions::faults::partition_options;
+use lightcone_model::features::actions::situation_requests;
+use lightcone_model::features::branches::BranchCommand;
+use lightcone_model::features::experiment::ExperimentCommand;
+use lightcone_model::features::script::{ScriptCommand, empty_script};
+use lightcone_model::page::command::Command;
+use lightcone_model::session::requests::{AutomaticRequest, common_options};
+use lightcone_model::session::{DrawCommand, NameTarget, SessionCommand, network_change_name};
 use serde_json::json;
 
 fn scripted(text: &str) -> Tab {

@@ -4,8 +4,9 @@ use crate::helpers::{assert_contains, view_table};
 use crate::questions::draws_text;
 use crate::tab::Tab;
 use lightcone_core::spec::ClockLabels;
-use lightcone_model::clock_table::clock_table;
-use lightcone_model::command::{Command, SessionCommand};
+use lightcone_model::features::inspector::clock_table::clock_table;
+use lightcone_model::page::command::Command;
+use lightcone_model::session::SessionCommand;
 
 #[test]
 fn the_causal_stores_diagram_and_tables_have_the_same_clocks() {

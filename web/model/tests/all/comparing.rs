@@ -4,11 +4,13 @@ use crate::helpers::assert_contains;
 use crate::tab::Tab;
 use lightcone_diagram::scene::Scene;
 use lightcone_export::ExportFormat;
-use lightcone_model::branches::compare_tables::TableComparison;
-use lightcone_model::branches::{BranchCommand, CompareTarget};
-use lightcone_model::command::SessionCommand;
-use lightcone_model::export::{Destination, ExportCommand, ExportOptions, exportable_views};
-use lightcone_model::guide::GuideCommand;
+use lightcone_model::features::branches::BranchCommand;
+use lightcone_model::features::branches::compare_tables::TableComparison;
+use lightcone_model::features::export::{
+    Destination, ExportCommand, ExportOptions, exportable_views,
+};
+use lightcone_model::features::guide::GuideCommand;
+use lightcone_model::session::{CompareTarget, SessionCommand};
 
 fn mesi_beside_msi() -> Tab {
     let mut tab = Tab::at_end("mesi", "intro");

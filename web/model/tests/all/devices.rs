@@ -4,9 +4,9 @@ use crate::browser::{Browser, Device};
 use crate::helpers::shown_ms;
 use crate::tab::Tab;
 use lightcone_diagram::theme::Theme;
-use lightcone_model::command::Command;
+use lightcone_model::features::program::ProgramCommand;
 use lightcone_model::page::Message;
-use lightcone_model::program::ProgramCommand;
+use lightcone_model::page::command::Command;
 
 const TEXTBOOK: &str = "#lab=vector-clocks&scenario=textbook";
 

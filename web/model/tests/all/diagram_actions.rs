@@ -3,7 +3,8 @@
 use crate::helpers::{empty_run, fields, locate, pause_at_ms, request, textbook};
 use crate::tab::Tab;
 use lightcone_core::trace::{Action, MessageChange, MessageSelector};
-use lightcone_model::command::{Command, DrawnArrow, SessionCommand};
+use lightcone_model::page::command::Command;
+use lightcone_model::session::{DrawnArrow, SessionCommand};
 use serde_json::json;
 
 fn clocks(tab: &Tab) -> Vec<Vec<u32>> {

@@ -4,8 +4,9 @@ use crate::browser::{Browser, Device};
 use crate::helpers::{events, fields, locate, pause_at_ms, textbook};
 use crate::tab::Tab;
 use lightcone_diagram::Orientation;
-use lightcone_model::command::{Command, ViewCommand};
-use lightcone_model::platform::Platform;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::platform::Platform;
+use lightcone_model::session::ViewCommand;
 use serde_json::json;
 
 /// The fragment, once the page has written it.

@@ -4,10 +4,10 @@ use crate::guides::player;
 use crate::tab::Tab;
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::trace::RecordKind;
-use lightcone_model::command::Command;
-use lightcone_model::documents::ExerciseCommand;
-use lightcone_model::guide::GuideCommand;
-use lightcone_model::parts::Part;
+use lightcone_model::features::documents::ExerciseCommand;
+use lightcone_model::features::guide::GuideCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::parts::Part;
 use serde_json::json;
 
 fn open_slowly(link: &str) -> Tab {

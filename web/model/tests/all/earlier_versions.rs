@@ -5,12 +5,14 @@ use crate::helpers::{assert_contains, saved};
 use crate::reports::editor;
 use crate::saved_work::{assignment, solve, solved};
 use crate::tab::Tab;
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::controllers::experiment::ExperimentCommand;
-use lightcone_model::program::ProgramCommand;
-use lightcone_model::report::ReportEdit;
-use lightcone_model::script::ScriptCommand;
-use lightcone_model::work::{EarlierVersion, Item, Kind, Replacement, WorkCommand};
+use lightcone_model::features::documents::report::ReportEdit;
+use lightcone_model::features::experiment::ExperimentCommand;
+use lightcone_model::features::program::ProgramCommand;
+use lightcone_model::features::script::ScriptCommand;
+use lightcone_model::features::start::WorkCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::persistence::work::{EarlierVersion, Item, Kind, Replacement};
+use lightcone_model::session::SessionCommand;
 use lightcone_script::experiment::Edit;
 
 const FIRST: &str = "A: a, b send m1, c send m2, d recv m4\nB: e, f recv m2, g send m3\n\

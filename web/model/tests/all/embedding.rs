@@ -3,7 +3,7 @@
 use crate::helpers::pause_at_ms;
 use crate::tab::Tab;
 use lightcone_model::page::PageMode;
-use lightcone_model::screen::Section;
+use lightcone_model::page::screen::Section;
 
 #[test]
 fn an_embed_has_only_playback_controls_by_default() {

@@ -3,11 +3,11 @@
 use crate::helpers::{record_id, records, request};
 use crate::tab::Tab;
 use lightcone_core::labs::{BUILT_IN, LABS};
-use lightcone_model::command::Command;
-use lightcone_model::descriptions::event_description;
-use lightcone_model::event_facts::general_reason;
-use lightcone_model::requests::options_for_node;
+use lightcone_model::features::inspector::event_facts::general_reason;
+use lightcone_model::page::command::Command;
 use lightcone_model::session::Session;
+use lightcone_model::session::descriptions::event_description;
+use lightcone_model::session::requests::options_for_node;
 use lightcone_trace::{Action, NodeId, RecordKind};
 use serde_json::json;
 use std::collections::BTreeSet;

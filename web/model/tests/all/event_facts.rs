@@ -5,9 +5,10 @@ use crate::questions::draws_text;
 use crate::tab::Tab;
 use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::RecordId;
-use lightcone_model::clock_table::clock_table;
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::event_facts::event_facts;
+use lightcone_model::features::inspector::clock_table::clock_table;
+use lightcone_model::features::inspector::event_facts::event_facts;
+use lightcone_model::page::command::Command;
+use lightcone_model::session::SessionCommand;
 use serde_json::json;
 
 fn rows(tab: &Tab, id: RecordId) -> Vec<String> {

@@ -5,7 +5,8 @@ use crate::tab::Tab;
 use lightcone_core::base::clock::Relation;
 use lightcone_core::trace::RecordId;
 use lightcone_guides::task::TaskVerdict;
-use lightcone_model::command::{Command, SessionCommand};
+use lightcone_model::page::command::Command;
+use lightcone_model::session::SessionCommand;
 
 fn select(tab: &mut Tab, id: RecordId) {
     tab.run(Command::Session(SessionCommand::Select(Some(id))));

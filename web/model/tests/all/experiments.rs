@@ -2,7 +2,7 @@
 
 use crate::helpers::assert_contains;
 use crate::tab::Tab;
-use lightcone_model::controllers::experiment::ExperimentCommand;
+use lightcone_model::features::experiment::ExperimentCommand;
 use lightcone_script::experiment::{ChartKind, Edit, Results};
 
 const TEXT: &str = "lab total-order\nset processes=3\nvary count 1 2\nrepeat 2\nmeasure messages\n\

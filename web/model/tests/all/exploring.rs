@@ -2,8 +2,8 @@
 
 use crate::helpers::records;
 use crate::tab::Tab;
-use lightcone_model::command::Command;
-use lightcone_model::explore::{ExploreCommand, RunVersion};
+use lightcone_model::features::explore::{ExploreCommand, RunVersion};
+use lightcone_model::page::command::Command;
 use serde_json::json;
 
 fn open_minimal_example(link: &str, switch: &'static str) -> Tab {

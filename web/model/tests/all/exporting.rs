@@ -4,8 +4,9 @@ use crate::tab::Tab;
 use lightcone_diagram::theme::Theme;
 use lightcone_export::ExportFormat;
 use lightcone_export::picture::source::{attach, attach_to_svg};
-use lightcone_model::command::{Command, SessionCommand, ViewCommand};
-use lightcone_model::export::{ExportCommand, ExportOptions, ExportRange, QuickExport};
+use lightcone_model::features::export::{ExportCommand, ExportOptions, ExportRange, QuickExport};
+use lightcone_model::page::command::Command;
+use lightcone_model::session::{SessionCommand, ViewCommand};
 use serde_json::{Value, json};
 
 /// A run that differs from every built-in scenario.
@@ -235,7 +236,8 @@ fn an_svg_file_has_speaker_notes_only_on_request() {
     ] {
         tab.run(Command::ExportDialog(ExportCommand::Save(options)));
         assert_eq!(tab.take_download().1.contains("in the exam"), has_notes);
-        let status = lightcone_model::export::speaker_notes_status(&tab.session(), &options);
+        let status =
+            lightcone_model::features::export::speaker_notes_status(&tab.session(), &options);
         assert_eq!(
             status.map(|status| status.starts_with("The file contains")),
             Some(has_notes)

@@ -2,9 +2,9 @@
 
 use crate::helpers::{assert_contains, textbook};
 use lightcone_export::ExportFormat;
-use lightcone_model::command::Command;
-use lightcone_model::export::{ExportCommand, ExportOptions};
-use lightcone_model::screen::Tool;
+use lightcone_model::features::export::{ExportCommand, ExportOptions};
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::Tool;
 
 /// `printf '==1== Lackey\n L 1000,8\n M 2000,8\n' | gzip -n`
 const COMPRESSED_LACKEY_TRACE: &[u8] = &[

@@ -6,12 +6,14 @@ use lightcone_core::labs;
 use lightcone_diagram::scene::Shape;
 use lightcone_diagram::theme::ColourRole;
 use lightcone_figures::ViewId;
-use lightcone_model::command::Command;
-use lightcone_model::guide::{AnswerStatus, GuideCommand, GuidePlayer, StepOutcome, builtin_names};
+use lightcone_model::features::guide::{
+    AnswerStatus, GuideCommand, GuidePlayer, StepOutcome, builtin_names,
+};
+use lightcone_model::features::script::ScriptCommand;
 use lightcone_model::page::SECTIONS;
-use lightcone_model::platform::Platform;
-use lightcone_model::screen::{ScreenCommand, Section};
-use lightcone_model::script::ScriptCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::platform::Platform;
+use lightcone_model::page::screen::{ScreenCommand, Section};
 use serde_json::json;
 use std::cell::Ref;
 

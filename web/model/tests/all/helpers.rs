@@ -6,9 +6,10 @@ use lightcone_core::labs;
 use lightcone_core::trace::RecordId;
 use lightcone_diagram::scene::Point;
 use lightcone_export::table::TextTable;
-use lightcone_model::command::{Command, SessionCommand};
+use lightcone_model::page::command::Command;
 use lightcone_model::page::run_link;
-use lightcone_model::work::{Item, Kind, WorkStore};
+use lightcone_model::persistence::work::{Item, Kind, WorkStore};
+use lightcone_model::session::SessionCommand;
 use serde_json::{Value, json};
 use std::rc::Rc;
 

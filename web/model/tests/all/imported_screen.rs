@@ -6,12 +6,12 @@ use crate::tab::Tab;
 use lightcone_core::consistency::Verdict;
 use lightcone_core::log_import::LinePart;
 use lightcone_export::ExportFormat;
-use lightcone_model::command::Command;
-use lightcone_model::export::{Destination, ExportCommand, ExportOptions, ExportRange};
-use lightcone_model::history_check::HistoryCommand;
-use lightcone_model::imported::{FileView, ImportedCommand, ImportedFile, ImportedKind};
-use lightcone_model::log_viewer::LogCommand;
-use lightcone_model::panel_layout::MainArea;
+use lightcone_model::features::export::{Destination, ExportCommand, ExportOptions, ExportRange};
+use lightcone_model::features::history_check::HistoryCommand;
+use lightcone_model::features::imported::{FileView, ImportedCommand, ImportedFile, ImportedKind};
+use lightcone_model::features::log_viewer::LogCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::panel_layout::MainArea;
 
 const SHARDS: &str = "S1 shard=7 starts\nS2 shard=8 starts\nS3 shard=8 waits\nS1 shard=7 stops\n";
 const CLOCKS: &str = "a {\"a\":1} asks\nb {\"a\":1,\"b\":1} hears\nb {\"a\":1,\"b\":2} rests\n";

@@ -4,11 +4,11 @@ use crate::helpers::pause_at_ms;
 use crate::tab::Tab;
 use lightcone_core::coherence::{CacheConfig, CoherenceProtocol};
 use lightcone_core::trace::frame::Panel;
-use lightcone_model::command::Command;
-use lightcone_model::imported::{ImportedCommand, ImportedKind};
-use lightcone_model::memory_trace::MemoryTraceCommand;
-use lightcone_model::screen::{ScreenCommand, Tool};
-use lightcone_model::storage::{Storage, StorageArea};
+use lightcone_model::features::imported::{ImportedCommand, ImportedKind};
+use lightcone_model::features::memory_trace::MemoryTraceCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::{ScreenCommand, Tool};
+use lightcone_model::persistence::storage::{Storage, StorageArea};
 use serde_json::Value;
 
 const HISTORY: &str = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n";

@@ -5,8 +5,8 @@ use crate::tab::Tab;
 use lightcone_analysis::time_series;
 use lightcone_analysis::time_series::Chart;
 use lightcone_core::trace::frame::{Highlight, Panel};
-use lightcone_model::command::Command;
-use lightcone_model::export::QuickExport;
+use lightcone_model::features::export::QuickExport;
+use lightcone_model::page::command::Command;
 
 pub(crate) fn open_at(lab: &str, scenario: &str, ms: u32) -> Tab {
     let mut tab = Tab::at_start(lab, scenario);

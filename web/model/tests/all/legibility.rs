@@ -17,9 +17,10 @@ use lightcone_diagram::{
 };
 use lightcone_exercises::report::{ReportFigures, complete_table};
 use lightcone_figures::{ViewId, ViewSource};
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::guide::GuideCommand;
-use lightcone_model::thumbnail::lay_out_first_scenario;
+use lightcone_model::features::guide::GuideCommand;
+use lightcone_model::features::start::thumbnail::lay_out_first_scenario;
+use lightcone_model::page::command::Command;
+use lightcone_model::session::SessionCommand;
 
 /// The diagram on a phone, on a laptop beside the script, and on a laptop above a tool.
 const SIZES: [(f64, f64); 3] = [(390.0, 280.0), (620.0, 280.0), (970.0, 130.0)];

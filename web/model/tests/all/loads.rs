@@ -3,8 +3,8 @@
 use crate::helpers::{action_count, assert_contains, records};
 use crate::tab::Tab;
 use lightcone_core::labs::LABS;
-use lightcone_model::command::Command;
-use lightcone_model::screen::Tool;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::Tool;
 use serde_json::json;
 
 /// An index into MESI's loads.

@@ -2,8 +2,8 @@
 
 use crate::tab::Tab;
 use lightcone_core::labs::LABS;
-use lightcone_model::faults::timeout_options;
-use lightcone_model::requests::options_by_node;
+use lightcone_model::features::actions::faults::timeout_options;
+use lightcone_model::session::requests::options_by_node;
 
 #[test]
 fn only_the_common_requests_are_offered() {

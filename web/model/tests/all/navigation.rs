@@ -141,7 +141,7 @@ fn each_history_entry_has_its_own_undo_history() {
 
 #[test]
 fn a_link_that_failed_is_never_overwritten() {
-    use lightcone_model::platform::Platform;
+    use lightcone_model::page::platform::Platform;
     for link in [
         "#lab=newer",
         "#lab=vector-clocks&scenario=newer",

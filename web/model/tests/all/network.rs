@@ -1,8 +1,8 @@
 //! Simulates the split build at its laziest: a part arrives only when the page asks for it. So
 //! every test also checks that the page runs no code that it has not downloaded.
 
-use lightcone_model::parts::Part;
-use lightcone_model::platform::Callback;
+use lightcone_model::page::parts::Part;
+use lightcone_model::page::platform::Callback;
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
 

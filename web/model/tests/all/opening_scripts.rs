@@ -2,7 +2,7 @@
 
 use crate::tab::Tab;
 use lightcone_core::labs::BUILT_IN;
-use lightcone_model::share_link::{Link, percent_encode};
+use lightcone_model::persistence::share_link::{Link, percent_encode};
 
 const SCRIPT: &str = "# a -- b ]]> <c> &amp; “d”\nÅsa: a send m\nBo: b recv m\n";
 

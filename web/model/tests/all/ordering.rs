@@ -6,9 +6,10 @@ use crate::tab::Tab;
 use lightcone_core::trace::frame::{Chip, Panel};
 use lightcone_diagram::scene::{Point, Shape};
 use lightcone_diagram::theme::Theme;
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::requests::{args_json, default_text, request_json};
-use lightcone_model::screen::all_views;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::all_views;
+use lightcone_model::session::SessionCommand;
+use lightcone_model::session::requests::{args_json, default_text, request_json};
 use serde_json::{Value, json};
 
 fn empty(lab: &str) -> Tab {

@@ -8,17 +8,16 @@ use lightcone_diagram::theme::Theme;
 use lightcone_export::ExportFormat;
 use lightcone_figures::slides::SlideFormat;
 use lightcone_guides::link_packing::unpack;
-use lightcone_model::command::Command;
-use lightcone_model::controllers::experiment::ExperimentCommand;
-use lightcone_model::controllers::export::printable_figure_html;
-use lightcone_model::documents::ExerciseCommand;
-use lightcone_model::export::{
+use lightcone_model::features::documents::ExerciseCommand;
+use lightcone_model::features::experiment::ExperimentCommand;
+use lightcone_model::features::export::{
     Destination, EmbedKind, ExportCommand, ExportOptions, QuickExport, ViewChoice, ViewMoment,
-    exportable_views,
+    exportable_views, printable_figure_html,
 };
-use lightcone_model::outgoing::figure_notice;
-use lightcone_model::platform::Platform;
-use lightcone_model::work::WorkCommand;
+use lightcone_model::features::start::WorkCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::platform::Platform;
+use lightcone_model::persistence::outgoing::figure_notice;
 
 const PROGRAM: &str = r#"# SOLUTION
 class Process:
@@ -208,7 +207,7 @@ fn a_chart_reopens_with_its_program_or_warns() {
     assert_contains(other.notice(), "does not contain its program");
     let linked = Tab::open(&format!(
         "#script={}",
-        lightcone_model::share_link::percent_encode(EXPERIMENT)
+        lightcone_model::persistence::share_link::percent_encode(EXPERIMENT)
     ));
     assert_contains(linked.notice(), "does not contain its program");
 }

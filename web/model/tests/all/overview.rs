@@ -4,10 +4,10 @@ use crate::helpers::locate;
 use crate::tab::Tab;
 use lightcone_core::labs::LABS;
 use lightcone_diagram::scene::Shape;
-use lightcone_model::command::{Command, SessionCommand, ViewCommand};
-use lightcone_model::export::{ExportOptions, lay_out_picture};
-use lightcone_model::requests::options_by_node;
-use lightcone_model::session::StepEdit;
+use lightcone_model::features::export::{ExportOptions, lay_out_picture};
+use lightcone_model::page::command::Command;
+use lightcone_model::session::requests::options_by_node;
+use lightcone_model::session::{SessionCommand, StepEdit, ViewCommand};
 
 fn after_five_actions() -> Tab {
     let mut tab = Tab::at_end("raft-lock", "intro");

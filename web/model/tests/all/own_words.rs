@@ -5,12 +5,12 @@ use crate::tab::Tab;
 use lightcone_diagram::scene::{Scene, Shape};
 use lightcone_diagram::{OmittedTexts, Orientation};
 use lightcone_export::ExportFormat;
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::export::{
+use lightcone_model::features::export::{
     ExportCommand, ExportOptions, ExportPicture, ExportRange, SentenceFormat, ViewChoice,
     ViewMoment, exportable_views, lay_out_deck, lay_out_picture, lay_out_view,
 };
-use lightcone_model::session::StepEdit;
+use lightcone_model::page::command::Command;
+use lightcone_model::session::{SessionCommand, StepEdit};
 use serde_json::json;
 
 /// S2 wins term 1, and after its crash another server wins term 2.

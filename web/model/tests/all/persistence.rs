@@ -8,9 +8,10 @@ use crate::helpers::{
 use crate::tab::Tab;
 use lightcone_core::spec::ClockLabels;
 use lightcone_diagram::Axis;
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::platform::Platform;
-use lightcone_model::storage::{Storage, StorageArea};
+use lightcone_model::page::command::Command;
+use lightcone_model::page::platform::Platform;
+use lightcone_model::persistence::storage::{Storage, StorageArea};
+use lightcone_model::session::SessionCommand;
 use serde_json::{Value, json};
 use xxhash_rust::xxh64::xxh64;
 
@@ -139,7 +140,10 @@ fn without_storage_a_long_run_gets_one_warning() {
     );
     open_long_run(&mut tab, "Long");
     tab.wait_ms(500.0);
-    assert_eq!(tab.notice(), lightcone_model::work::NOT_SAVED_WARNING);
+    assert_eq!(
+        tab.notice(),
+        lightcone_model::persistence::work::NOT_SAVED_WARNING
+    );
     tab.run(Command::DismissNotice);
     tab.wait_ms(500.0);
     assert_eq!(tab.notice(), "");

@@ -2,9 +2,10 @@
 
 use crate::helpers::{assert_contains, record_id, record_ms, records, shown_ms, textbook};
 use crate::tab::Tab;
-use lightcone_model::command::{Command, SessionCommand};
 use lightcone_model::page::KeyTarget;
-use lightcone_model::screen::Section;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::Section;
+use lightcone_model::session::SessionCommand;
 
 const FASTEST: Command = Command::Session(SessionCommand::SetPace(f64::INFINITY));
 

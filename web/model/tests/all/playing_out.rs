@@ -2,8 +2,9 @@
 
 use crate::helpers::{record_ms, records, shown_ms};
 use crate::tab::Tab;
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::program::ProgramCommand;
+use lightcone_model::features::program::ProgramCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::session::SessionCommand;
 use serde_json::{Value, json};
 
 fn started(lab: &str, setup: &Value) -> Tab {

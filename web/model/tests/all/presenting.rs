@@ -8,13 +8,14 @@ use lightcone_core::spec::BuiltinScenario;
 use lightcone_core::trace::RecordId;
 use lightcone_core::trace::frame::{BadgeStatus, InFlightFrame};
 use lightcone_guides::language::Answer;
-use lightcone_model::branches::BranchCommand;
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::controllers::presentation::{Caption, SpeakerCue};
-use lightcone_model::guide::{AnswerStatus, GuideCommand};
+use lightcone_model::features::branches::BranchCommand;
+use lightcone_model::features::guide::{AnswerStatus, GuideCommand};
+use lightcone_model::features::presentation::{Caption, SpeakerCue};
+use lightcone_model::page::command::Command;
+use lightcone_model::page::platform::Platform;
+use lightcone_model::page::screen::{ScreenCommand, ViewId};
 use lightcone_model::page::{Message, PageMode};
-use lightcone_model::platform::Platform;
-use lightcone_model::screen::{ScreenCommand, ViewId};
+use lightcone_model::session::SessionCommand;
 use serde_json::json;
 
 fn present(tab: &mut Tab) {

@@ -3,9 +3,8 @@
 use crate::tab::Tab;
 use lightcone_export::picture::source::public_source;
 use lightcone_grading::{TestRunner, TestStatus};
-use lightcone_model::command::Command;
-use lightcone_model::controllers::program::current_rejected_edit;
-use lightcone_model::program::ProgramCommand;
+use lightcone_model::features::program::{ProgramCommand, current_rejected_edit};
+use lightcone_model::page::command::Command;
 
 /// Its scenario makes no requests, which keeps the search short.
 const LOCK: &str = "PROCESSES = 1

@@ -4,11 +4,10 @@ use crate::helpers::{pause_at_ms, records};
 use crate::tab::Tab;
 use lightcone_core::labs::program::{Edition, examples, guide};
 use lightcone_figures::ViewId;
-use lightcone_model::command::Command;
-use lightcone_model::controllers::program::{current_rejected_edit, shows_editor};
+use lightcone_model::features::program::{ProgramCommand, current_rejected_edit, shows_editor};
 use lightcone_model::page::PaneHeight;
-use lightcone_model::program::ProgramCommand;
-use lightcone_model::screen::{ScreenCommand, Section};
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::{ScreenCommand, Section};
 use serde_json::{Value, json};
 
 const FIRST: &str = include_str!("../../../../programs/first.py");

@@ -5,9 +5,9 @@ use crate::helpers::{assert_contains, view_table};
 use crate::tab::Tab;
 use lightcone_analysis::violation_summary::summary_steps;
 use lightcone_diagram::scene::Shape;
-use lightcone_model::clock_table::related_events;
-use lightcone_model::command::Command;
-use lightcone_model::guide::GuideCommand;
+use lightcone_model::features::guide::GuideCommand;
+use lightcone_model::features::inspector::clock_table::related_events;
+use lightcone_model::page::command::Command;
 
 pub(crate) fn draws_text(tab: &Tab, wanted: &str) -> bool {
     tab.scene()

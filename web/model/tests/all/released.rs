@@ -10,19 +10,19 @@ use crate::tab::Tab;
 use lightcone_core::consistency::{Consistency, Verdict};
 use lightcone_core::labs::program::Edition;
 use lightcone_diagram::theme::Theme;
-use lightcone_model::branches::CompareTarget;
-use lightcone_model::command::Command;
-use lightcone_model::controllers::experiment::ExperimentCommand;
-use lightcone_model::controllers::program::current_rejected_edit;
-use lightcone_model::documents;
-use lightcone_model::guide::{GuidePlayer, StepOutcome};
-use lightcone_model::imported::{ImportedCommand, ImportedKind};
+use lightcone_model::features::documents;
+use lightcone_model::features::experiment::ExperimentCommand;
+use lightcone_model::features::guide::{GuidePlayer, StepOutcome};
+use lightcone_model::features::imported::{ImportedCommand, ImportedKind};
+use lightcone_model::features::program::{ProgramCommand, current_rejected_edit};
+use lightcone_model::features::start::WorkCommand;
 use lightcone_model::page::PageMode;
-use lightcone_model::panel_layout::{MainArea, PanelSlot, SplitterEdge};
-use lightcone_model::program::ProgramCommand;
-use lightcone_model::screen::{Section, Tool};
-use lightcone_model::storage::{Storage, StorageArea};
-use lightcone_model::work::{Kind, WorkCommand};
+use lightcone_model::page::command::Command;
+use lightcone_model::page::panel_layout::{MainArea, PanelSlot, SplitterEdge};
+use lightcone_model::page::screen::{Section, Tool};
+use lightcone_model::persistence::storage::{Storage, StorageArea};
+use lightcone_model::persistence::work::Kind;
+use lightcone_model::session::CompareTarget;
 use serde_json::{Value, json};
 use std::cell::Ref;
 use std::collections::BTreeMap;
@@ -428,11 +428,11 @@ fn the_layout_theme_tool_and_console_history_are_kept() {
     assert_eq!(page.layout.main_area, MainArea::Views);
     assert_eq!(page.theme, Theme::Dark);
     assert_eq!(page.screen.tool, Some(Tool::Branches));
-    page.handle_command(lightcone_model::command::Command::Script(
-        lightcone_model::script::ScriptCommand::Show { open: true },
+    page.handle_command(lightcone_model::page::command::Command::Script(
+        lightcone_model::features::script::ScriptCommand::Show { open: true },
     ));
     assert_eq!(
-        *lightcone_model::controllers::script::view(&page)
+        *lightcone_model::features::script::view(&page)
             .unwrap()
             .history,
         ["pause P3", "resume P3"]
@@ -629,7 +629,7 @@ fn a_script_with_a_refused_candidate_gives_the_same_run_after_the_upgrade_step()
 #[test]
 fn a_script_with_an_error_is_kept_beside_its_run() {
     let name = "ecc4414b/draft.storage.json";
-    let view = lightcone_model::controllers::script::view(&open_same_run(name).page)
+    let view = lightcone_model::features::script::view(&open_same_run(name).page)
         .expect("the panel is open");
     assert_eq!(view.text, expected(name)["draft"]);
     assert_eq!(view.error.map(|error| error.line), Some(3));

@@ -5,10 +5,11 @@ use crate::tab::Tab;
 use lightcone_core::labs::LABS;
 use lightcone_diagram::svg;
 use lightcone_diagram::theme::Theme;
-use lightcone_model::command::Command;
-use lightcone_model::parts::Part;
-use lightcone_model::report::{ReportEdit, ReportEditor, SystemMoment};
-use lightcone_model::work::{Kind, WorkCommand};
+use lightcone_model::features::documents::report::{ReportEdit, ReportEditor, SystemMoment};
+use lightcone_model::features::start::WorkCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::parts::Part;
+use lightcone_model::persistence::work::Kind;
 use serde_json::json;
 use std::cell::RefMut;
 

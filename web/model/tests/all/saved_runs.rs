@@ -3,10 +3,11 @@
 use crate::helpers::{action_count, assert_contains, branch_names, link_to, saved, shown_ms};
 use crate::tab::Tab;
 use lightcone_core::base::random::Rng;
-use lightcone_model::command::Command;
-use lightcone_model::platform::Platform;
-use lightcone_model::share_link::WRITTEN_CHARS_MAX;
-use lightcone_model::work::{Item, Kind, WorkCommand};
+use lightcone_model::features::start::WorkCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::platform::Platform;
+use lightcone_model::persistence::share_link::WRITTEN_CHARS_MAX;
+use lightcone_model::persistence::work::{Item, Kind};
 use serde_json::json;
 
 fn listed(tab: &mut Tab) -> Vec<Item> {

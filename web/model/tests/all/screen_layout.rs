@@ -3,11 +3,11 @@
 use crate::helpers::textbook;
 use crate::tab::Tab;
 use lightcone_core::labs;
-use lightcone_model::command::{Command, LayoutCommand};
 use lightcone_model::page::SECTIONS;
-use lightcone_model::panel_layout::{MainArea, PanelSlot, SplitterEdge};
-use lightcone_model::screen::{ScreenCommand, Section, Tool, ViewId};
-use lightcone_model::storage::{Storage, StorageArea};
+use lightcone_model::page::command::{Command, LayoutCommand};
+use lightcone_model::page::panel_layout::{MainArea, PanelSlot, SplitterEdge};
+use lightcone_model::page::screen::{ScreenCommand, Section, Tool, ViewId};
+use lightcone_model::persistence::storage::{Storage, StorageArea};
 
 const SECTIONS_WITHOUT_WHY: [Section; 4] = [
     Section::Steps,

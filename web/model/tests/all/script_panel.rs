@@ -4,12 +4,13 @@ use crate::helpers::{assert_contains, empty_run, event_named, pause_at_ms, user_
 use crate::tab::Tab;
 use lightcone_core::script::MessageFate;
 use lightcone_core::{engine, script};
-use lightcone_model::branches::BranchCommand;
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::controllers::script::view;
-use lightcone_model::faults::timeout_options;
-use lightcone_model::script::{NameTarget, ScriptCommand, ScriptView};
-use lightcone_model::session::{DrawCommand, LanePoint, StepEdit, held_messages_to};
+use lightcone_model::features::actions::faults::timeout_options;
+use lightcone_model::features::branches::BranchCommand;
+use lightcone_model::features::script::{ScriptCommand, ScriptView, view};
+use lightcone_model::page::command::Command;
+use lightcone_model::session::{
+    DrawCommand, LanePoint, NameTarget, SessionCommand, StepEdit, held_messages_to,
+};
 use lightcone_script::Start;
 
 fn started(text: &str) -> Tab {

@@ -1,8 +1,8 @@
 //! A whole visit: open a link, act, undo and share.
 
 use crate::tab::Tab;
-use lightcone_model::command::Command;
-use lightcone_model::documents::ExerciseCommand;
+use lightcone_model::features::documents::ExerciseCommand;
+use lightcone_model::page::command::Command;
 use serde_json::json;
 
 #[test]

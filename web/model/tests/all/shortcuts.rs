@@ -52,7 +52,7 @@ fn keys_show_and_hide_parts_of_the_page() {
     });
     assert_keys(tab, &[("/", true)], |tab| tab.page.screen.is_search_open);
     assert_keys(tab, &[("`", true)], |tab| {
-        lightcone_model::controllers::script::is_shown(&tab.page)
+        lightcone_model::features::script::is_shown(&tab.page)
     });
 }
 

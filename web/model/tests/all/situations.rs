@@ -2,7 +2,7 @@
 
 use crate::helpers::{action_count, pause_at_ms, record_ms, records, shown_ms, user_actions};
 use crate::tab::Tab;
-use lightcone_model::command::Command;
+use lightcone_model::page::command::Command;
 
 fn leader(tab: &Tab) -> String {
     let session = tab.session();

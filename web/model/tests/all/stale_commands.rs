@@ -3,14 +3,14 @@
 use crate::tab::Tab;
 use lightcone_core::trace::frame::Status;
 use lightcone_core::trace::{Action, MessageChange};
-use lightcone_model::branches::BranchCommand;
-use lightcone_model::command::{
-    Command, DrawnArrow, MenuRequest, MenuTarget, SessionCommand, ViewCommand,
-};
+use lightcone_model::features::branches::BranchCommand;
+use lightcone_model::features::script::ScriptCommand;
 use lightcone_model::page::Message;
-use lightcone_model::requests::options_for_node;
-use lightcone_model::script::ScriptCommand;
-use lightcone_model::session::{DrawCommand, LanePoint, StepEdit};
+use lightcone_model::page::command::{Command, MenuRequest, MenuTarget};
+use lightcone_model::session::requests::options_for_node;
+use lightcone_model::session::{
+    DrawCommand, DrawnArrow, LanePoint, SessionCommand, StepEdit, ViewCommand,
+};
 
 fn menu(target: MenuTarget) -> Command {
     Command::Menu(Some(MenuRequest {

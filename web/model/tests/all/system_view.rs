@@ -3,9 +3,9 @@
 use crate::helpers::pause_at_ms;
 use crate::tab::Tab;
 use lightcone_diagram::scene::Shape;
-use lightcone_model::command::SessionCommand;
-use lightcone_model::faults::link_options;
-use lightcone_model::screen::{ScreenCommand, Tool, ViewId};
+use lightcone_model::features::actions::faults::link_options;
+use lightcone_model::page::screen::{ScreenCommand, Tool, ViewId};
+use lightcone_model::session::SessionCommand;
 use serde_json::json;
 
 /// Paused while a message travels from P1 to P3.

@@ -3,10 +3,9 @@
 use crate::browser::{Browser, SITE};
 use lightcone_core::labs::program::{self, Interpreter};
 use lightcone_diagram::scene::Scene;
-use lightcone_model::command::Command;
-use lightcone_model::page::{KeyPress, KeyTarget, Message, Page};
-use lightcone_model::parts;
-use lightcone_model::platform::Platform;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::platform::Platform;
+use lightcone_model::page::{KeyPress, KeyTarget, Message, Page, parts};
 use lightcone_model::session::Session;
 use serde_json::Value;
 use std::cell::Ref;

@@ -3,7 +3,7 @@
 use crate::helpers::{events, pause_at_ms, vector_of, view_table};
 use crate::tab::Tab;
 use lightcone_export::table::TableFormat;
-use lightcone_model::clock_table::clock_table;
+use lightcone_model::features::inspector::clock_table::clock_table;
 use std::collections::BTreeMap;
 
 #[test]

@@ -4,9 +4,10 @@ use crate::helpers::{
     action_count, branch_names, branched, choose_scenario, current_branch, textbook,
 };
 use crate::tab::Tab;
-use lightcone_model::branches::BranchCommand;
-use lightcone_model::command::{Command, SessionCommand, ViewCommand};
-use lightcone_model::script::ScriptCommand;
+use lightcone_model::features::branches::BranchCommand;
+use lightcone_model::features::script::ScriptCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::session::{SessionCommand, ViewCommand};
 
 fn search_hits(tab: &Tab) -> usize {
     tab.session()

@@ -2,10 +2,11 @@
 
 use crate::helpers::{pause_at_ms, record_id, record_ms, records, shown_ms, textbook};
 use crate::tab::Tab;
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::guide::GuideCommand;
+use lightcone_model::features::guide::GuideCommand;
 use lightcone_model::page::KeyPress;
-use lightcone_model::screen::{ScreenCommand, Tool};
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::{ScreenCommand, Tool};
+use lightcone_model::session::SessionCommand;
 use serde_json::{Value, json};
 
 fn locate(tab: &Tab, record: &Value) -> (f32, f32) {

@@ -8,8 +8,8 @@ use lightcone_diagram::theme::{ColourRole, Theme};
 use lightcone_export::ExportFormat;
 use lightcone_export::picture::Page;
 use lightcone_export::picture::pdf::{FontFiles, write_pages};
-use lightcone_model::export::text_notice;
-use lightcone_model::platform::FigureFile;
+use lightcone_model::features::export::text_notice;
+use lightcone_model::page::platform::FigureFile;
 use wasm_bindgen::JsCast;
 
 const FONTS: [&str; 2] = [

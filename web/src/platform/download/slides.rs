@@ -7,7 +7,7 @@ use gloo_timers::callback::Timeout;
 use js_sys::Promise;
 use lightcone_exercises::zip;
 use lightcone_figures::slides::{GifWriter, PNG_SCALE, SlideFormat, png_name};
-use lightcone_model::platform::{Callback, DeckFile, FigureFile};
+use lightcone_model::page::platform::{Callback, DeckFile, FigureFile};
 use lightcone_split::split_point;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::{JsFuture, spawn_local};

@@ -2,8 +2,8 @@
 
 use crate::platform::download::response_bytes;
 use crate::platform::window;
-use lightcone_model::recording::{INDEX_FILE, Recording, link_key};
-use lightcone_model::share_link::LinkTarget;
+use lightcone_model::features::program::recording::{INDEX_FILE, Recording, link_key};
+use lightcone_model::persistence::share_link::LinkTarget;
 use std::cell::RefCell;
 
 thread_local! {

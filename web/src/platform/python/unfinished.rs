@@ -2,7 +2,7 @@
 //! running it.
 
 use crate::platform::{WebStorage, query_param};
-use lightcone_model::storage::{Storage, StorageArea};
+use lightcone_model::persistence::storage::{Storage, StorageArea};
 use std::cell::{Cell, RefCell};
 
 /// Storage key of the fingerprints, separated by spaces, newest last.

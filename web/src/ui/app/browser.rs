@@ -11,17 +11,17 @@ use gloo_timers::callback::Timeout;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::theme::Theme;
 use lightcone_labs::BUILT_IN;
-use lightcone_model::jobs::{Job, WorkerMessage};
-use lightcone_model::log_viewer::{MatchJob, Utf16Matches};
-use lightcone_model::memory_trace::FileId;
+use lightcone_model::features::log_viewer::{MatchJob, Utf16Matches};
+use lightcone_model::features::memory_trace::FileId;
 use lightcone_model::page::Message;
-use lightcone_model::parts::Part;
-use lightcone_model::platform::{
+use lightcone_model::page::jobs::{Job, WorkerMessage};
+use lightcone_model::page::parts::Part;
+use lightcone_model::page::platform::{
     Callback, CanvasId, DeckFile, DecodedFiles, FigureFile, Guard, HistoryEntryId, Listener,
     Platform, PngImage, Region, StoppedLoad, Worker,
 };
+use lightcone_model::persistence::storage::Storage;
 use lightcone_model::session::Session;
-use lightcone_model::storage::Storage;
 use lightcone_scenario::Labs;
 use lightcone_split::split_point;
 use std::cell::{Cell, RefCell};

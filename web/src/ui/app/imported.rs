@@ -5,9 +5,9 @@ use super::workspace::skip_link;
 use crate::ui::diagram::Legend;
 use crate::ui::status::notice_view;
 use crate::ui::{history_check, imported, log_viewer, open_files};
-use lightcone_model::command::Command;
-use lightcone_model::imported::ImportedFile;
-use lightcone_model::screen::{Section, Sheet};
+use lightcone_model::features::imported::ImportedFile;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::{Section, Sheet};
 use lightcone_split::split_point;
 use yew::prelude::*;
 

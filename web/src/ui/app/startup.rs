@@ -4,8 +4,8 @@ use super::App;
 use super::browser::Browser;
 use crate::platform;
 use lightcone_labs::BUILT_IN;
-use lightcone_model::parts::{self, Part};
-use lightcone_model::share_link::Link;
+use lightcone_model::page::parts::{self, Part};
+use lightcone_model::persistence::share_link::Link;
 use yew::Callback;
 
 pub(crate) async fn start() {

@@ -2,7 +2,7 @@
 
 use crate::ui::controls::{TableArea, matrix_head};
 use lightcone_model::Model;
-use lightcone_model::branches::compare_tables::TableComparison;
+use lightcone_model::features::branches::compare_tables::TableComparison;
 use yew::prelude::*;
 
 /// Tables with at most this many rows fit above each other, where each has the whole width.

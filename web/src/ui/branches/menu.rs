@@ -2,9 +2,10 @@
 
 use crate::ui::controls::{ControlProps, Dropdown, close_and_send};
 use lightcone_base::format::format_ms;
-use lightcone_model::branches::{Branch, BranchCommand};
-use lightcone_model::command::Command;
-use lightcone_model::screen::{ScreenCommand, Tool};
+use lightcone_model::features::branches::BranchCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::{ScreenCommand, Tool};
+use lightcone_model::session::Branch;
 use yew::prelude::*;
 
 #[component]

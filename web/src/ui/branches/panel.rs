@@ -2,9 +2,9 @@
 
 use crate::ui::controls::{ControlProps, TextInput, UndoButtons, send};
 use lightcone_base::format::{format_ms, pluralize};
-use lightcone_model::branches::{Branch, BranchCommand, NAME_CHARS_MAX};
-use lightcone_model::command::Command;
-use lightcone_model::session::Session;
+use lightcone_model::features::branches::BranchCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::session::{Branch, NAME_CHARS_MAX, Session};
 use yew::prelude::*;
 
 /// Indentation per level.

@@ -4,11 +4,11 @@ use crate::ui::controls::send;
 use crate::ui::glossary::with_glossary_terms;
 use lightcone_base::format::{identifier_to_words, pluralize};
 use lightcone_model::Model;
-use lightcone_model::challenge::{
+use lightcone_model::features::challenge::{
     ActiveChallenge, ChallengeCommand, ChallengeState, HINTS_MAX, ReferenceSolution,
     challenge_switches,
 };
-use lightcone_model::command::Command;
+use lightcone_model::page::command::Command;
 use lightcone_spec::Switch;
 use yew::prelude::*;
 

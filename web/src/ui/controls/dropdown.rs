@@ -1,7 +1,7 @@
 //! A button with a menu. The menu is a popover, so no scrolling area can clip it.
 
 use crate::platform;
-use lightcone_model::command::Command;
+use lightcone_model::page::command::Command;
 use std::sync::atomic::{AtomicU32, Ordering};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, Node};

@@ -8,7 +8,7 @@ use crate::ui::glossary::GlossaryContext;
 use lightcone_diagram::legend::LegendSymbol;
 use lightcone_diagram::theme::Theme;
 use lightcone_guides::glossary::GlossaryEntry;
-use lightcone_model::command::Command;
+use lightcone_model::page::command::Command;
 use yew::prelude::*;
 
 #[derive(Clone, Copy, PartialEq)]

@@ -6,8 +6,8 @@ use crate::ui::branches::BranchMenu;
 use lightcone_base::format::format_ms;
 use lightcone_diagram::svg::format_number;
 use lightcone_model::Model;
-use lightcone_model::command::{Command, SessionCommand, ViewCommand};
-use lightcone_model::session::{PACES, Session};
+use lightcone_model::page::command::Command;
+use lightcone_model::session::{PACES, Session, SessionCommand, ViewCommand};
 use yew::prelude::*;
 
 const PLAY_ICON: &str = "M6 4.5 15 10l-9 5.5z";

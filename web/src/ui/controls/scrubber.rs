@@ -3,8 +3,8 @@
 use super::playback_bar::Props;
 use super::{input_number, send, use_size};
 use lightcone_base::json::millis_text;
-use lightcone_model::command::{Command, SessionCommand};
-use lightcone_model::session::{Session, StoryStep};
+use lightcone_model::page::command::Command;
+use lightcone_model::session::{Session, SessionCommand, StoryStep};
 use lightcone_trace::{RecordId, RecordKind};
 use yew::prelude::*;
 

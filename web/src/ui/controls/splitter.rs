@@ -1,8 +1,8 @@
 //! A splitter, moved by dragging or with the arrow keys.
 
 use super::{capture_pointer, send};
-use lightcone_model::command::{Command, LayoutCommand};
-use lightcone_model::panel_layout::SplitterEdge;
+use lightcone_model::page::command::{Command, LayoutCommand};
+use lightcone_model::page::panel_layout::SplitterEdge;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent, PointerEvent};
 use yew::prelude::*;

@@ -1,7 +1,7 @@
 //! The undo and redo buttons, whose tooltips name the step.
 
 use super::{ControlProps, icon, send};
-use lightcone_model::branches::BranchCommand;
+use lightcone_model::features::branches::BranchCommand;
 use yew::prelude::*;
 
 #[component]

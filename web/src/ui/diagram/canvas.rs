@@ -17,12 +17,12 @@ use lightcone_base::format::pluralize;
 use lightcone_diagram::Orientation;
 use lightcone_diagram::scene::{NameHitbox, Point, Scene};
 use lightcone_model::Model;
-use lightcone_model::command::{Command, MenuTarget, SessionCommand, ViewCommand};
-use lightcone_model::cut_placement::{
+use lightcone_model::features::diagram::cut_placement::{
     move_cut_on_crossed_lanes, move_cut_on_lane, straight_cut_through,
 };
-use lightcone_model::gestures::flick::PointerVelocity;
-use lightcone_model::session::Session;
+use lightcone_model::features::diagram::gestures::flick::PointerVelocity;
+use lightcone_model::page::command::{Command, MenuTarget};
+use lightcone_model::session::{Session, SessionCommand, ViewCommand};
 use lightcone_trace::{NodeId, RecordId};
 use std::cell::Ref;
 use wasm_bindgen::JsCast;

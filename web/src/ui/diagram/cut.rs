@@ -2,7 +2,7 @@
 
 use crate::ui::controls::{ControlProps, Dropdown, send};
 use lightcone_diagram::tooltips::describe_message;
-use lightcone_model::command::ViewCommand;
+use lightcone_model::session::ViewCommand;
 use yew::prelude::*;
 
 /// Maximum number of messages listed.

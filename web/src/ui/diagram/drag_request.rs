@@ -1,12 +1,11 @@
 //! Previews the arrow that the user is drawing.
 
-pub(super) use lightcone_model::gestures::drag_request::*;
+pub(super) use lightcone_model::features::diagram::gestures::drag_request::*;
 
 use crate::ui::controls::{svg_circle, svg_line, svg_text};
 use lightcone_base::format::format_ms;
 use lightcone_diagram::scene::{Point, Scene};
-use lightcone_model::requests;
-use lightcone_model::session::Session;
+use lightcone_model::session::{Session, requests};
 use lightcone_trace::NodeId;
 use yew::prelude::*;
 

@@ -11,9 +11,8 @@ use crate::ui::diagram::wheel_command;
 use gesture::{DrawGesture, GestureOutcome};
 use label::{MessageLabel, MessageLabelField};
 use lightcone_diagram::scene::Point;
-use lightcone_model::command::{Command, MenuTarget};
-use lightcone_model::script::NameTarget;
-use lightcone_model::session::{DrawCommand, Session};
+use lightcone_model::page::command::{Command, MenuTarget};
+use lightcone_model::session::{DrawCommand, NameTarget, Session};
 use lightcone_trace::RecordId;
 use yew::prelude::*;
 

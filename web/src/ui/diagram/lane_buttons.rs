@@ -3,8 +3,8 @@
 use crate::ui::controls::send;
 use lightcone_base::sort::sort_by_key;
 
-use lightcone_model::command::Command;
-use lightcone_model::lane_actions::{LaneAction, lane_actions};
+use lightcone_model::features::actions::lane_actions::{LaneAction, lane_actions};
+use lightcone_model::page::command::Command;
 use lightcone_model::session::Session;
 use lightcone_trace::NodeId;
 use yew::prelude::*;

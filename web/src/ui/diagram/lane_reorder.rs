@@ -1,12 +1,12 @@
 //! Previews where a dragged lane goes, and moves lanes with the keyboard.
 
-pub(super) use lightcone_model::gestures::lane_reorder::*;
+pub(super) use lightcone_model::features::diagram::gestures::lane_reorder::*;
 
 use crate::ui::controls::{svg_line, svg_text};
 use lightcone_diagram::Orientation;
 use lightcone_diagram::scene::{Point, Scene};
-use lightcone_model::command::{MenuTarget, ViewCommand, move_lane_command};
-use lightcone_model::session::Session;
+use lightcone_model::page::command::{MenuTarget, move_lane_command};
+use lightcone_model::session::{Session, ViewCommand};
 use lightcone_trace::NodeId;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;

@@ -5,8 +5,9 @@ use crate::platform;
 use crate::ui::controls::send;
 use lightcone_diagram::legend::LegendSymbol;
 use lightcone_diagram::theme::Theme;
-use lightcone_model::command::{Command, ViewCommand};
 use lightcone_model::page::Footer;
+use lightcone_model::page::command::Command;
+use lightcone_model::session::ViewCommand;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -1,13 +1,13 @@
 //! Draws a message's focus ring, and its path while its arrowhead is dragged.
 
-pub(super) use lightcone_model::gestures::retime::*;
+pub(super) use lightcone_model::features::diagram::gestures::retime::*;
 
 use crate::ui::controls::{svg_circle, svg_line, svg_text};
 use lightcone_base::format::format_ms;
 use lightcone_diagram::Orientation;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::svg::format_number;
-use lightcone_model::command::MenuTarget;
+use lightcone_model::page::command::MenuTarget;
 use lightcone_model::session::Session;
 use lightcone_trace::frame::Status;
 use yew::prelude::*;

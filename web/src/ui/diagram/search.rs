@@ -4,9 +4,9 @@ use crate::platform;
 use crate::ui::controls::{event_value, send};
 use crate::ui::glossary::GlossaryContext;
 use lightcone_model::Model;
-use lightcone_model::command::{Command, ViewCommand};
-use lightcone_model::screen::ScreenCommand;
-use lightcone_model::session::SearchState;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::ScreenCommand;
+use lightcone_model::session::{SearchState, ViewCommand};
 use yew::prelude::*;
 
 const SEARCH_HINT: &str = "Search by label text, kind:drop, node:P2 or message:7 (/)";

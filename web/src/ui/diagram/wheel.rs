@@ -2,7 +2,8 @@
 
 use super::SceneRef;
 use lightcone_diagram::scene::Point;
-use lightcone_model::command::{Command, SessionCommand};
+use lightcone_model::page::command::Command;
+use lightcone_model::session::SessionCommand;
 use web_sys::WheelEvent;
 use yew::TargetCast;
 

@@ -15,9 +15,11 @@ use lightcone_exercises::report::{
     CausalQuestion, EventNames, ReportFigures, event_name, format_question, question_and_answer,
 };
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::platform::FigureFile;
-use lightcone_model::report::{ReportEdit, ReportEditor, Section, SystemMoment};
+use lightcone_model::features::documents::report::{
+    ReportEdit, ReportEditor, Section, SystemMoment,
+};
+use lightcone_model::page::command::Command;
+use lightcone_model::page::platform::FigureFile;
 use lightcone_model::session::Session;
 use lightcone_trace::RecordId;
 use std::cell::RefCell;

@@ -6,10 +6,10 @@ use crate::ui::controls::{event_value, select_option, send};
 use lightcone_base::format::{identifier_to_words, with_thousands};
 use lightcone_engine::explore::{Condition, Fault, describe_search_scope};
 use lightcone_model::Model;
-use lightcone_model::challenge::ChallengeState;
-use lightcone_model::command::Command;
-use lightcone_model::explore::{ExploreCommand, Explorer, SearchMode, SearchStatus};
-use lightcone_model::jobs::FAULTS_MAX;
+use lightcone_model::features::challenge::ChallengeState;
+use lightcone_model::features::explore::{ExploreCommand, Explorer, SearchMode, SearchStatus};
+use lightcone_model::page::command::Command;
+use lightcone_model::page::jobs::FAULTS_MAX;
 use lightcone_model::session::Session;
 use yew::prelude::*;
 

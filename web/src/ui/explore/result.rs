@@ -6,10 +6,10 @@ use crate::ui::glossary::with_glossary_terms;
 use lightcone_base::format::{format_ms, identifier_to_words, pluralize, with_thousands};
 use lightcone_engine::explore::CONDITION_RULE_NAME;
 use lightcone_model::Model;
-use lightcone_model::explore::{
+use lightcone_model::features::explore::{
     ExploreCommand, Explorer, RunVersion, RunningSearch, SearchOutcome, SearchStatus,
 };
-use lightcone_model::jobs::{FailingRunSummary, ShrinkProgress};
+use lightcone_model::page::jobs::{FailingRunSummary, ShrinkProgress};
 use lightcone_trace::explanation::Explanation;
 use yew::prelude::*;
 

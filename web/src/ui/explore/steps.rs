@@ -3,7 +3,8 @@
 use lightcone_analysis::violation_summary;
 use lightcone_engine::ViolationReport;
 use lightcone_model::Model;
-use lightcone_model::command::{Command, ViewCommand};
+use lightcone_model::page::command::Command;
+use lightcone_model::session::ViewCommand;
 use lightcone_trace::explanation::Explanation;
 use yew::prelude::*;
 

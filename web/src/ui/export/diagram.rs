@@ -10,11 +10,11 @@ use crate::ui::controls::choice_row;
 use lightcone_base::format::shorten;
 use lightcone_diagram::FigurePreset;
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::export::{
+use lightcone_model::features::export::{
     ExportCommand, ExportOptions, ExportPicture, ExportRange, caption_link, current_step,
     figure_steps, is_summarised, lay_out_picture, select_records,
 };
+use lightcone_model::page::command::Command;
 use lightcone_model::session::Session;
 use std::rc::Rc;
 use yew::prelude::*;

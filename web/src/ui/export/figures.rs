@@ -15,12 +15,12 @@ use lightcone_export::ExportFormat;
 use lightcone_figures::slides::SlideFormat;
 use lightcone_figures::{ViewId, ViewName};
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::export::{
+use lightcone_model::features::export::{
     ComparisonFigure, Destination, ExportCommand, ExportOptions, ExportRange, ViewChoice,
     ViewMoment, exportable_views, lay_out_deck, lay_out_view,
 };
-use lightcone_model::imported::ImportedFile;
+use lightcone_model::features::imported::ImportedFile;
+use lightcone_model::page::command::Command;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -10,11 +10,11 @@ use lightcone_base::json::millis_text;
 use lightcone_diagram::Orientation;
 use lightcone_export::ExportFormat;
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::export::{
+use lightcone_model::features::export::{
     CAPTION_LINK_CHARS, ExportCommand, ExportOptions, ExportRange, QuickExport, SentenceFormat,
     caption_link, has_marks, speaker_notes_status,
 };
+use lightcone_model::page::command::Command;
 use lightcone_model::session::{Session, parse_millis_as_us};
 use std::rc::Rc;
 use yew::prelude::*;

@@ -1,6 +1,6 @@
 //! The options of the open dialog.
 
-use lightcone_model::export::ExportOptions;
+use lightcone_model::features::export::ExportOptions;
 use std::cell::Cell;
 use std::rc::Rc;
 use yew::html::ImplicitClone;

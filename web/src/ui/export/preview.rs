@@ -7,7 +7,9 @@ use lightcone_base::format::{pluralize, with_thousands};
 use lightcone_diagram::Phrase;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::theme::Theme;
-use lightcone_model::export::{ExportOptions, is_summarised, records_text, select_records};
+use lightcone_model::features::export::{
+    ExportOptions, is_summarised, records_text, select_records,
+};
 use lightcone_model::session::Session;
 use std::rc::Rc;
 use web_sys::HtmlCanvasElement;

@@ -7,7 +7,7 @@ use lightcone_diagram::FigurePreset;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::theme::Theme;
 use lightcone_export::{ExportFormat, ExportSource};
-use lightcone_model::export::ExportOptions;
+use lightcone_model::features::export::ExportOptions;
 use yew::prelude::*;
 
 const FORMATS: [ExportFormat; 10] = [

@@ -2,12 +2,12 @@
 
 use super::partition::CustomPartitionForm;
 use crate::ui::controls::{ControlProps, Dropdown, menu_item, send};
-use lightcone_model::command::{Command, MenuTarget, SessionCommand};
-use lightcone_model::faults::{
+use lightcone_model::features::actions::faults::{
     FaultOption, crash_options, partition_options, pause_options, timeout_options,
 };
-use lightcone_model::screen::{ScreenCommand, Section};
-use lightcone_model::session::Session;
+use lightcone_model::page::command::{Command, MenuTarget};
+use lightcone_model::page::screen::{ScreenCommand, Section};
+use lightcone_model::session::{Session, SessionCommand};
 use lightcone_protocol::{Situation, SituationSetup};
 use lightcone_trace::Action;
 use lightcone_trace::frame::Status;

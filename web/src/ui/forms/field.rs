@@ -3,7 +3,7 @@
 use crate::ui::controls::{TextInput, event_value, is_checked, select_option};
 use lightcone_base::json::{JsonValue, millis_text, quote};
 
-use lightcone_model::branches::compare_settings;
+use lightcone_model::session::compare_settings;
 use lightcone_spec::{LabSpec, Param, ParamType, Value};
 use yew::prelude::*;
 

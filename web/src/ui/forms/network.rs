@@ -5,9 +5,9 @@ use crate::ui::controls::{definition, event_value, segmented_buttons, send, set_
 use crate::ui::screen::SectionProps;
 use lightcone_base::json::millis_text;
 use lightcone_figures::system::{format_delay, list_own_links, parse_delay};
-use lightcone_model::command::Command;
-use lightcone_model::screen::{ScreenCommand, Section};
-use lightcone_model::script::ScriptCommand;
+use lightcone_model::features::script::ScriptCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::{ScreenCommand, Section};
 use lightcone_model::session::{Session, network_change_name};
 use lightcone_protocol::TimingAdvice;
 use lightcone_spec::{DELAY_US_MIN, Delay, LinkChange};

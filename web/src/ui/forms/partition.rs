@@ -1,8 +1,8 @@
 //! The form for a partition into any groups.
 
 use crate::ui::controls::{ControlProps, select_option, selected_index, set_state};
-use lightcone_model::command::Command;
-use lightcone_model::faults::partition_action;
+use lightcone_model::features::actions::faults::partition_action;
+use lightcone_model::page::command::Command;
 use yew::prelude::*;
 
 const GROUPS_MAX: usize = 6;

@@ -8,12 +8,13 @@ use crate::ui::controls::{
 };
 use crate::ui::screen::{OPEN_NEW_RUN_DIALOG, SectionProps};
 use lightcone_base::format::{capitalised, identifier_to_words};
-use lightcone_model::command::{Command, SessionCommand, disabled_reason};
-use lightcone_model::requests::{
+use lightcone_model::features::actions::situation_requests;
+use lightcone_model::page::command::{Command, disabled_reason};
+use lightcone_model::session::requests::{
     AutomaticRequest, RequestOption, Subjects, args_json, argument_suggestions, argument_value,
-    options_by_node, request_json, situation_for, situation_requests,
+    options_by_node, request_json, situation_for,
 };
-use lightcone_model::session::{ScenarioCacheKey, Session};
+use lightcone_model::session::{ScenarioCacheKey, Session, SessionCommand};
 use lightcone_scenario::Scenario;
 use lightcone_spec::{LabSpec, Operation, Param, ParamType};
 use lightcone_trace::NodeId;

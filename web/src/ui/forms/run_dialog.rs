@@ -8,8 +8,8 @@ pub(crate) use new::NewRunDialog;
 
 use crate::ui::controls::{manual_link, use_modal};
 use lightcone_base::json::InputError;
-use lightcone_model::branches::compare_settings;
-use lightcone_model::command::Command;
+use lightcone_model::page::command::Command;
+use lightcone_model::session::compare_settings;
 use lightcone_protocol::Lab;
 use yew::prelude::*;
 

@@ -3,8 +3,8 @@
 use super::field::SettingInput;
 use crate::ui::controls::{ControlProps, TextInput, send};
 use crate::ui::screen::SectionProps;
-use lightcone_model::branches::BranchCommand;
-use lightcone_model::command::Command;
+use lightcone_model::features::branches::BranchCommand;
+use lightcone_model::page::command::Command;
 use yew::prelude::*;
 
 #[component]

@@ -3,7 +3,7 @@
 use crate::ui::controls::{ControlProps, send};
 use crate::ui::glossary::with_glossary_terms;
 use lightcone_base::format::{capitalised, identifier_to_words};
-use lightcone_model::command::Command;
+use lightcone_model::page::command::Command;
 use lightcone_spec::{LabSpec, Switch};
 use yew::prelude::*;
 

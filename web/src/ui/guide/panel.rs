@@ -5,8 +5,10 @@ use super::results::{render_results, render_submission_form};
 use super::task::render_task;
 use crate::ui::controls::send;
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::guide::{GuideCommand, GuidePlayer, GuideSource, SharedGuidePlayer, TOUR};
+use lightcone_model::features::guide::{
+    GuideCommand, GuidePlayer, GuideSource, SharedGuidePlayer, TOUR,
+};
+use lightcone_model::page::command::Command;
 use lightcone_model::session::Session;
 use web_sys::Element;
 use yew::prelude::*;

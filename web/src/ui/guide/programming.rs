@@ -5,7 +5,7 @@ use crate::ui::controls::send;
 use lightcone_base::format::pluralize;
 use lightcone_guides::ProgrammingTask;
 use lightcone_guides::task::TaskCheck;
-use lightcone_model::guide::{GuideCommand, TaskProgram};
+use lightcone_model::features::guide::{GuideCommand, TaskProgram};
 use yew::prelude::*;
 
 pub(super) fn render_programming_task(

@@ -4,7 +4,9 @@ use super::html_paragraph;
 use crate::ui::controls::{edit_state, event_value, send};
 use lightcone_guides::language::Answer;
 use lightcone_model::Model;
-use lightcone_model::guide::{AnswerStatus, GuideCommand, SharedGuidePlayer, StepProgress};
+use lightcone_model::features::guide::{
+    AnswerStatus, GuideCommand, SharedGuidePlayer, StepProgress,
+};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

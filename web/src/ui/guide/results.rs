@@ -5,8 +5,8 @@ use lightcone_base::format::pluralize;
 use lightcone_guides::GuideTask;
 use lightcone_guides::submission::Submission;
 use lightcone_labs::BUILT_IN;
-use lightcone_model::guide::{GuideCommand, GuidePlayer, StepOutcome, next_lab};
-use lightcone_model::work::EVICTION_WARNING;
+use lightcone_model::features::guide::{GuideCommand, GuidePlayer, StepOutcome, next_lab};
+use lightcone_model::persistence::work::EVICTION_WARNING;
 use yew::prelude::*;
 
 pub(super) fn render_results(player: &GuidePlayer, on_command: &Callback<GuideCommand>) -> Html {

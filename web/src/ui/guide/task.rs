@@ -5,7 +5,7 @@ use super::programming::render_programming_task;
 use crate::ui::controls::send;
 use lightcone_base::format::pluralize;
 use lightcone_guides::task::{TaskCheck, TaskVerdict};
-use lightcone_model::guide::{GuideCommand, GuidePlayer};
+use lightcone_model::features::guide::{GuideCommand, GuidePlayer};
 use lightcone_model::session::Session;
 use yew::prelude::*;
 

@@ -5,10 +5,10 @@ use super::{render_diagram, render_selection};
 use crate::ui::controls::{Dropdown, close_dropdown, send};
 use crate::ui::screen::{fold, open_file_button};
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::export::ExportCommand;
-use lightcone_model::history_check::HistoryCommand;
-use lightcone_model::imported::ImportedFile;
+use lightcone_model::features::export::ExportCommand;
+use lightcone_model::features::history_check::HistoryCommand;
+use lightcone_model::features::imported::ImportedFile;
+use lightcone_model::page::command::Command;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 

@@ -2,8 +2,10 @@
 
 use crate::ui::controls::{event_value, select_option, select_row, send};
 use lightcone_consistency::{CheckResult, Consistency, Model, Verdict, format_verdict};
-use lightcone_model::command::Command;
-use lightcone_model::history_check::{ConsistencyResult, HistoryCheckState, HistoryCommand};
+use lightcone_model::features::history_check::{
+    ConsistencyResult, HistoryCheckState, HistoryCommand,
+};
+use lightcone_model::page::command::Command;
 use yew::prelude::*;
 
 pub(crate) fn render_error(checker: &HistoryCheckState) -> Html {

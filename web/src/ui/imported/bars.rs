@@ -7,11 +7,11 @@ use crate::ui::screen::{
 use crate::ui::{history_check, log_viewer};
 use lightcone_base::format::{capitalised, with_thousands};
 use lightcone_diagram::theme::Theme;
-use lightcone_model::command::Command;
-use lightcone_model::history_check::HistoryCommand;
-use lightcone_model::imported::{FileView, ImportedCommand, ImportedFile};
+use lightcone_model::features::history_check::HistoryCommand;
+use lightcone_model::features::imported::{FileView, ImportedCommand, ImportedFile};
 use lightcone_model::page::Page;
-use lightcone_model::panel_layout::PanelSlot;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::panel_layout::PanelSlot;
 use yew::prelude::*;
 
 pub(crate) fn render_header(

@@ -6,10 +6,10 @@ use crate::ui::{history_check, log_viewer};
 use lightcone_base::format::with_thousands;
 use lightcone_consistency::Verdict;
 use lightcone_log_import::Warning;
-use lightcone_model::command::Command;
-use lightcone_model::imported::{ImportedCommand, ImportedFile};
-use lightcone_model::log_viewer::LogViewerState;
-use lightcone_model::screen::Section;
+use lightcone_model::features::imported::{ImportedCommand, ImportedFile};
+use lightcone_model::features::log_viewer::LogViewerState;
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::Section;
 use yew::prelude::*;
 
 /// Limits for the short and the expanded section. Many similar warnings usually share one cause.

@@ -3,10 +3,10 @@
 use crate::ui::controls::{menu_choice, send, table_head, use_whole_rows};
 use crate::ui::log_viewer::ReadingView;
 use crate::ui::screen::{PaneFrame, copy_formats, pane_menu};
-use lightcone_model::command::Command;
-use lightcone_model::imported::{FileView, ImportedCommand, ImportedFile};
-use lightcone_model::log_viewer::LogViewerState;
+use lightcone_model::features::imported::{FileView, ImportedCommand, ImportedFile};
+use lightcone_model::features::log_viewer::LogViewerState;
 use lightcone_model::page::Page;
+use lightcone_model::page::command::Command;
 use std::ops::Range;
 use std::rc::Rc;
 use yew::prelude::*;

@@ -6,9 +6,11 @@ use crate::ui::imported::{FileCanvas, Gesture};
 use lightcone_base::format::with_thousands;
 use lightcone_diagram::scene::Point;
 use lightcone_log_import::{Execution, LogEvent};
-use lightcone_model::command::Command;
-use lightcone_model::imported::ImportedFile;
-use lightcone_model::log_viewer::{ExecutionView, LogCommand, LogViewerState, describe_cut};
+use lightcone_model::features::imported::ImportedFile;
+use lightcone_model::features::log_viewer::{
+    ExecutionView, LogCommand, LogViewerState, describe_cut,
+};
+use lightcone_model::page::command::Command;
 use yew::prelude::*;
 
 /// Maximum width of a tooltip; must match static/style.css.

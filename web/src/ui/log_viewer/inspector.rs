@@ -3,9 +3,9 @@
 use crate::ui::controls::{definition, matrix_head, send};
 use crate::ui::panels::compare_clocks;
 use lightcone_log_import::{ClockKind, Execution, LogEvent, Relation};
-use lightcone_model::command::Command;
-use lightcone_model::imported::{FileView, ImportedCommand};
-use lightcone_model::log_viewer::{ExecutionView, LogCommand, LogViewerState};
+use lightcone_model::features::imported::{FileView, ImportedCommand};
+use lightcone_model::features::log_viewer::{ExecutionView, LogCommand, LogViewerState};
+use lightcone_model::page::command::Command;
 use yew::prelude::*;
 
 pub(crate) fn render_selection(viewer: &LogViewerState, on_command: &Callback<Command>) -> Html {

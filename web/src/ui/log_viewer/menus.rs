@@ -9,10 +9,10 @@ use crate::ui::screen::{fold, zoom_row};
 use lightcone_base::format::pluralize;
 use lightcone_diagram::LogGeometry;
 use lightcone_log_import::Execution;
-use lightcone_model::command::Command;
-use lightcone_model::imported::ImportedFile;
-use lightcone_model::log_viewer::{ExecutionView, LogCommand, LogViewerState};
-use lightcone_model::screen::ScreenCommand;
+use lightcone_model::features::imported::ImportedFile;
+use lightcone_model::features::log_viewer::{ExecutionView, LogCommand, LogViewerState};
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::ScreenCommand;
 use lightcone_spec::ClockLabels;
 use yew::prelude::*;
 

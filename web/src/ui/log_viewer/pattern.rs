@@ -3,7 +3,7 @@
 use crate::ui::controls::{send, set_state};
 use lightcone_base::format::pluralize;
 use lightcone_log_import::PATTERN_LANES_MAX;
-use lightcone_model::log_viewer::{ExecutionView, LogCommand};
+use lightcone_model::features::log_viewer::{ExecutionView, LogCommand};
 use web_sys::PointerEvent;
 use yew::prelude::*;
 

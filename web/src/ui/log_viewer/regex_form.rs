@@ -5,10 +5,10 @@ use crate::ui::imported::render_file_lines;
 use crate::ui::screen::tool_frame;
 use lightcone_base::format::pluralize;
 use lightcone_log_import::{ClockKind, Execution, ParsedLog};
-use lightcone_model::command::Command;
-use lightcone_model::imported::ImportedFile;
-use lightcone_model::log_viewer::LogCommand;
-use lightcone_model::log_viewer::regex_form::{COMMON_FORMATS, RegexFormState};
+use lightcone_model::features::imported::ImportedFile;
+use lightcone_model::features::log_viewer::LogCommand;
+use lightcone_model::features::log_viewer::regex_form::{COMMON_FORMATS, RegexFormState};
+use lightcone_model::page::command::Command;
 use yew::prelude::*;
 
 /// Events in the preview.

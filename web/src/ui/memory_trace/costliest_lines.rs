@@ -1,7 +1,7 @@
 //! The costliest cache lines, and the processors that use each of their words.
 
 use lightcone_memory_trace::{LineStats, MissCause, WordAccessCounts};
-use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
+use lightcone_model::features::memory_trace::{MemoryTraceCommand, MemoryTraceState};
 use std::collections::BTreeMap;
 use yew::prelude::*;
 

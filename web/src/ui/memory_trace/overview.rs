@@ -7,7 +7,7 @@ use crate::ui::panels::hue_class;
 use lightcone_base::format::{pluralize, with_thousands};
 use lightcone_figures::misses::{CAUSE_HUES, draw_misses};
 use lightcone_memory_trace::{AccessKind, MissCause, TraceAnalysis};
-use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
+use lightcone_model::features::memory_trace::{MemoryTraceCommand, MemoryTraceState};
 use yew::prelude::*;
 
 pub(super) fn cause_class(cause: MissCause) -> Classes {

@@ -6,10 +6,10 @@ use super::toolbar::{DEFAULT_GENERATOR, MemoryTraceToolbar};
 use super::views::{render_counters, render_current_access};
 use lightcone_base::format::with_thousands;
 use lightcone_memory_trace::{SharingPattern, TraceGenerator};
-use lightcone_model::command::Command;
-use lightcone_model::memory_trace::{
+use lightcone_model::features::memory_trace::{
     MemoryTraceCommand, MemoryTraceModel, MemoryTraceState, TraceStatus,
 };
+use lightcone_model::page::command::Command;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

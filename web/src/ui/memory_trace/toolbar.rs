@@ -8,7 +8,7 @@ use lightcone_coherence::{
     ACCESSES_MAX, CacheConfig, CoherenceProtocol, LINES_MAX, SIZE_BYTES_MAX, Supplier,
 };
 use lightcone_memory_trace::{SharingPattern, TraceGenerator};
-use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceModel};
+use lightcone_model::features::memory_trace::{MemoryTraceCommand, MemoryTraceModel};
 use std::ops::RangeInclusive;
 use yew::prelude::*;
 

@@ -1,13 +1,12 @@
 //! What an access did, the caches at that moment, and the counters.
 
 use super::overview::cause_class;
-use crate::ui::controls::FittedDrawing;
-use crate::ui::controls::segmented_buttons;
+use crate::ui::controls::{FittedDrawing, segmented_buttons};
 use lightcone_base::format::{capitalised, with_thousands};
 use lightcone_coherence::{CachedLine, Counters, DineroEscape, LineState};
 use lightcone_figures::draw_cache_cards;
 use lightcone_memory_trace::{AccessDetails, TraceAnalysis};
-use lightcone_model::memory_trace::{MemoryTraceCommand, MemoryTraceState};
+use lightcone_model::features::memory_trace::{MemoryTraceCommand, MemoryTraceState};
 use lightcone_trace::frame::{CachePanelData, CacheSet, CacheWay, state_tone};
 use yew::prelude::*;
 

@@ -2,13 +2,13 @@
 
 use crate::ui::controls::{ControlProps, TableArea, select_command, use_whole_rows};
 use lightcone_figures::clocks::ClockComparison;
-use lightcone_model::clock_table::{
+use lightcone_model::features::inspector::clock_table::{
     SEARCHED_RECORDS_MAX, clock_row, has_lamport_column, lamport_cell, latest_event,
     related_events, short_description,
 };
-use lightcone_model::command::Command;
-use lightcone_model::descriptions::event_description;
+use lightcone_model::page::command::Command;
 use lightcone_model::session::Session;
+use lightcone_model::session::descriptions::event_description;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use std::cmp::Ordering;

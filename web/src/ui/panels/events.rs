@@ -2,9 +2,9 @@
 
 use crate::ui::controls::{ControlProps, TableArea, select_command, set_state, table_head};
 use lightcone_base::format::format_amount;
-use lightcone_model::command::Command;
-use lightcone_model::descriptions::{EVENT_COLUMNS, event_cells};
+use lightcone_model::page::command::Command;
 use lightcone_model::session::Session;
+use lightcone_model::session::descriptions::{EVENT_COLUMNS, event_cells};
 use lightcone_trace::RecordId;
 use yew::prelude::*;
 

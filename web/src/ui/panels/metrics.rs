@@ -3,8 +3,8 @@
 use crate::ui::controls::{ControlProps, FittedDrawing, send};
 use lightcone_engine::measure::{Measure, Measurements};
 use lightcone_figures::chart::Charts;
-use lightcone_model::command::Command;
-use lightcone_model::export::QuickExport;
+use lightcone_model::features::export::QuickExport;
+use lightcone_model::page::command::Command;
 use yew::prelude::*;
 
 const SINGLE_CHART_HEIGHT_PX: f32 = 240.0;

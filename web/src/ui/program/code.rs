@@ -1,8 +1,8 @@
 //! Keeps the editor's text and marks in step with the run.
 
 use crate::platform::Editor;
-use lightcone_model::jobs::to_json;
-use lightcone_model::program::ProgramCommand;
+use lightcone_model::features::program::ProgramCommand;
+use lightcone_model::page::jobs::to_json;
 use lightcone_spec::ProgramError;
 use lightcone_trace::debugger::{Handler, LineNote};
 use serde::Serialize;

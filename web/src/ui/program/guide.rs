@@ -4,7 +4,7 @@ use super::render_inline_code;
 use lightcone_labs::program::guide;
 use lightcone_labs::program::guide::STEPS;
 use lightcone_model::Model;
-use lightcone_model::program::ProgramCommand;
+use lightcone_model::features::program::ProgramCommand;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

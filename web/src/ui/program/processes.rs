@@ -2,7 +2,7 @@
 
 use crate::ui::controls::{edit_state, event_value, select_option};
 use lightcone_base::json::{InputError, JsonObject, JsonValue, Payload, list};
-use lightcone_model::program::ProgramCommand;
+use lightcone_model::features::program::ProgramCommand;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

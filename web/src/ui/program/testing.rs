@@ -3,8 +3,7 @@
 use crate::ui::controls::send;
 use lightcone_base::format::{capitalised, identifier_to_words, pluralize};
 use lightcone_grading::{TestResult, TestStatus};
-use lightcone_model::controllers::program::TestRun;
-use lightcone_model::program::ProgramCommand;
+use lightcone_model::features::program::{ProgramCommand, TestRun};
 use lightcone_spec::Program;
 use std::rc::Rc;
 use yew::prelude::*;

@@ -7,12 +7,12 @@ use crate::ui::controls::{
 use lightcone_diagram::theme::Theme;
 use lightcone_labs::program;
 use lightcone_model::Model;
-use lightcone_model::branches::BranchCommand;
-use lightcone_model::command::{Command, RunDialog};
-use lightcone_model::documents::ExerciseCommand;
-use lightcone_model::export::{EmbedKind, ExportCommand, QuickExport};
-use lightcone_model::guide::GuideCommand;
-use lightcone_model::program::ProgramCommand;
+use lightcone_model::features::branches::BranchCommand;
+use lightcone_model::features::documents::ExerciseCommand;
+use lightcone_model::features::export::{EmbedKind, ExportCommand, QuickExport};
+use lightcone_model::features::guide::GuideCommand;
+use lightcone_model::features::program::ProgramCommand;
+use lightcone_model::page::command::{Command, RunDialog};
 use lightcone_model::session::Session;
 use lightcone_protocol::Lab;
 use yew::prelude::*;
@@ -73,7 +73,7 @@ pub(crate) fn Header(
 
     let buttons = html! {
         <>
-            if lightcone_model::guide::find_name(s.lab().spec().id).is_some() {
+            if lightcone_model::features::guide::find_name(s.lab().spec().id).is_some() {
                 <button
                     class="quiet"
                     aria-pressed={guide_open.to_string()}

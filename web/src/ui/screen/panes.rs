@@ -10,16 +10,16 @@ use crate::ui::system::{SystemAnimation, SystemView};
 use lightcone_export::table::{TableFormat, TextTable};
 use lightcone_figures::panel_description;
 use lightcone_model::Model;
-use lightcone_model::branches::compare_tables::TableComparison;
-use lightcone_model::clock_table::clock_table;
-use lightcone_model::command::{Command, LayoutCommand};
-use lightcone_model::descriptions::{event_table, metrics_table};
-use lightcone_model::panel_layout::MainArea;
-use lightcone_model::parts::Part;
-use lightcone_model::screen::{
+use lightcone_model::features::branches::compare_tables::TableComparison;
+use lightcone_model::features::inspector::clock_table::clock_table;
+use lightcone_model::page::command::{Command, LayoutCommand};
+use lightcone_model::page::panel_layout::MainArea;
+use lightcone_model::page::parts::Part;
+use lightcone_model::page::screen::{
     ScreenCommand, Tool, ViewId, all_views, combined_view, is_variables,
 };
 use lightcone_model::session::Session;
+use lightcone_model::session::descriptions::{event_table, metrics_table};
 use lightcone_split::split_point;
 use lightcone_trace::frame::Panel;
 use std::rc::Rc;

@@ -2,8 +2,8 @@
 
 use super::view_menu::fold_with_state;
 use crate::ui::controls::{Dropdown, close_and_send, menu_choice, menu_item};
-use lightcone_model::command::Command;
-use lightcone_model::script::ScriptCommand;
+use lightcone_model::features::script::ScriptCommand;
+use lightcone_model::page::command::Command;
 use lightcone_protocol::Lab;
 use lightcone_spec::BuiltinScenario;
 use yew::prelude::*;

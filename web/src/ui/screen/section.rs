@@ -2,8 +2,8 @@
 
 use crate::ui::controls::send;
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::screen::{ScreenCommand, Section, Sheet};
+use lightcone_model::page::command::Command;
+use lightcone_model::page::screen::{ScreenCommand, Section, Sheet};
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]

@@ -7,7 +7,7 @@ use super::completions::Completions;
 use super::lines::ScriptLines;
 use super::text_area::{caret, set_caret, set_text, type_difference};
 use lightcone_model::Model;
-use lightcone_model::script::{ScriptCommand, ScriptView};
+use lightcone_model::features::script::{ScriptCommand, ScriptView};
 use std::rc::Rc;
 use web_sys::{Element, HtmlTextAreaElement};
 use yew::prelude::*;

@@ -7,7 +7,7 @@ use lightcone_diagram::Orientation;
 use lightcone_diagram::scene::Scene;
 use lightcone_engine::MessageInTransit;
 use lightcone_model::Model;
-use lightcone_model::command::Command;
+use lightcone_model::page::command::Command;
 use lightcone_model::session::{HeldMessage, Session, held_messages_to, message_route};
 use lightcone_script::MessageFate;
 use web_sys::Element;

@@ -3,7 +3,7 @@
 use super::start_menu::StartMenu;
 use lightcone_labs::BUILT_IN;
 use lightcone_model::Model;
-use lightcone_model::script::{LineStart, ScriptCommand};
+use lightcone_model::features::script::{LineStart, ScriptCommand};
 use lightcone_script::{Token, TokenKind, highlight};
 use std::ops::Range;
 use std::rc::Rc;

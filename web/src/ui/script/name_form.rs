@@ -1,8 +1,9 @@
 //! The field in which the user names a process or an event.
 
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::script::{NameTarget, ScriptCommand};
+use lightcone_model::features::script::ScriptCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::session::NameTarget;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -3,9 +3,9 @@
 use super::editor::ScriptEditor;
 use crate::ui::controls::send;
 use lightcone_model::Model;
-use lightcone_model::command::Command;
-use lightcone_model::controllers::experiment::ExperimentCommand;
-use lightcone_model::script::{ScriptCommand, ScriptView};
+use lightcone_model::features::experiment::ExperimentCommand;
+use lightcone_model::features::script::{ScriptCommand, ScriptView};
+use lightcone_model::page::command::Command;
 use lightcone_script::ScriptError;
 use std::rc::Rc;
 use yew::prelude::*;

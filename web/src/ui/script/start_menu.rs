@@ -2,7 +2,7 @@
 
 use super::text_area::type_difference;
 use lightcone_model::Model;
-use lightcone_model::script::{LineStart, ScriptCommand};
+use lightcone_model::features::script::{LineStart, ScriptCommand};
 use lightcone_script::StartChoice;
 use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlTextAreaElement, Node};

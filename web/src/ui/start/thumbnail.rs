@@ -4,7 +4,7 @@ use crate::platform;
 use gloo_timers::callback::Timeout;
 use lightcone_diagram::theme::Theme;
 use lightcone_labs::BUILT_IN;
-use lightcone_model::thumbnail::lay_out_first_scenario;
+use lightcone_model::features::start::thumbnail::lay_out_first_scenario;
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
 

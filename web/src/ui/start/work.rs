@@ -3,10 +3,11 @@
 use crate::platform;
 use crate::ui::controls::{send, send_once};
 use lightcone_base::format::capitalised;
-use lightcone_model::command::Command;
+use lightcone_model::features::start::WorkCommand;
+use lightcone_model::page::command::Command;
 use lightcone_model::page::run_link;
-use lightcone_model::work::{
-    EVICTION_WARNING, EarlierVersion, Item, Kind, Replacement, WorkCommand, WorkStore,
+use lightcone_model::persistence::work::{
+    EVICTION_WARNING, EarlierVersion, Item, Kind, Replacement, WorkStore,
 };
 use yew::prelude::*;
 

@@ -6,7 +6,7 @@ use lightcone_diagram::scene::Rect;
 use lightcone_diagram::svg::format_number;
 use lightcone_figures::Drawing;
 use lightcone_figures::system::{DrawnCard, DrawnLink, DrawnMessage, Picture};
-use lightcone_model::command::{Command, MenuTarget};
+use lightcone_model::page::command::{Command, MenuTarget};
 use lightcone_model::session::Session;
 use lightcone_trace::frame::ProcessFrame;
 use std::rc::Rc;

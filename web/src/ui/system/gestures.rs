@@ -9,8 +9,8 @@ use lightcone_diagram::geometry::centre;
 use lightcone_diagram::scene::Point;
 use lightcone_figures::geometry::{distance, is_left_of_line};
 use lightcone_figures::system::FlightKey;
-use lightcone_model::command::{Command, MenuTarget};
-use lightcone_model::faults::partition_action;
+use lightcone_model::features::actions::faults::partition_action;
+use lightcone_model::page::command::{Command, MenuTarget};
 use web_sys::Element;
 use yew::prelude::*;
 

@@ -1,8 +1,7 @@
 //! Branches, undo and comparisons.
 
-use crate::branches::SavedSession;
-use crate::session::undo::UNDO_STEPS_MAX;
-use crate::session::{Session, default_scenario, default_session};
+use crate::session::document::undo::UNDO_STEPS_MAX;
+use crate::session::{SavedSession, Session, default_scenario, default_session};
 use lightcone_engine as engine;
 use lightcone_labs::BUILT_IN;
 

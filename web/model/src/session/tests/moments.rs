@@ -91,7 +91,7 @@ fn a_new_leader_is_shown_at_the_vote_that_completes_its_majority() {
         s.seek_named_moment("leads").expect("a leader is elected");
         assert_eq!(
             s.inspected_event()
-                .map(|id| crate::descriptions::event_description(&s, id))
+                .map(|id| crate::session::descriptions::event_description(&s, id))
                 .as_deref(),
             Some(vote)
         );

@@ -1,7 +1,7 @@
 //! Changes to a program's scenario.
 
 use crate::session::default_scenario;
-use crate::session::planned_actions::rebase;
+use crate::session::document::planned_actions::rebase;
 use lightcone_labs::BUILT_IN;
 use lightcone_scenario::Scenario;
 

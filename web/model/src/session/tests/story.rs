@@ -1,8 +1,8 @@
 //! Steps, their editor, and what plays after an action.
 
-use crate::command::{Command, SessionCommand};
-use crate::faults::{FaultOption, crash_options, partition_options};
-use crate::session::{Session, StepEdit};
+use crate::features::actions::faults::{FaultOption, crash_options, partition_options};
+use crate::page::command::Command;
+use crate::session::{Session, SessionCommand, StepEdit};
 use lightcone_labs as labs;
 use lightcone_labs::BUILT_IN;
 use lightcone_spec::LinkChange;

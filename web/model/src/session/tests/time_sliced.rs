@@ -1,8 +1,7 @@
 //! Long seeks and rebuilds.
 
-use crate::command::SessionCommand;
-use crate::session::cursor::SYNCHRONOUS_RECORDS_MAX;
-use crate::session::{RECORDS_MAX, SeekProgress, Session};
+use crate::session::player::cursor::SYNCHRONOUS_RECORDS_MAX;
+use crate::session::{RECORDS_MAX, SeekProgress, Session, SessionCommand};
 use lightcone_labs as labs;
 use lightcone_labs::{BUILT_IN, LABS};
 

@@ -1,8 +1,7 @@
 //! The search, the cut and explanations.
 
-use crate::command::ViewCommand;
-use crate::session::search::SEARCH_RECORDS_PER_CHECK;
-use crate::session::{SearchState, Session, default_session};
+use crate::session::view::search::SEARCH_RECORDS_PER_CHECK;
+use crate::session::{SearchState, Session, ViewCommand, default_session};
 use lightcone_labs as labs;
 use lightcone_labs::{BUILT_IN, LABS};
 use lightcone_trace::RecordKind;

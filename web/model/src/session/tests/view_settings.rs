@@ -1,7 +1,6 @@
 //! View settings in links.
 
-use crate::command::ViewCommand;
-use crate::session::{Session, ViewSettings, default_session};
+use crate::session::{Session, ViewCommand, ViewSettings, default_session};
 use lightcone_diagram::{Axis, LINK_LAYER, Orientation};
 use lightcone_labs as labs;
 use lightcone_labs::BUILT_IN;

@@ -4,7 +4,7 @@ use lightcone_core::labs::{BUILT_IN, LABS};
 use lightcone_core::spec::LabSpec;
 use lightcone_diagram::scene::{Rect, Scene};
 use lightcone_diagram::svg::write_inline;
-use lightcone_model::thumbnail::{card_link, lay_out_first_scenario};
+use lightcone_model::features::start::thumbnail::{card_link, lay_out_first_scenario};
 use serde_json::{Value, json};
 
 /// For four cards in a row or a phone, and for two cards in a row. See `static/start.css`.

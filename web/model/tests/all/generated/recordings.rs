@@ -3,9 +3,9 @@
 
 use super::{Files, assert_current, committed};
 use lightcone_core::labs::{self, BUILT_IN, program};
-use lightcone_model::recording::{INDEX_FILE, Recording, link_key};
+use lightcone_model::features::program::recording::{INDEX_FILE, Recording, link_key};
+use lightcone_model::persistence::share_link::{Link, LinkTarget};
 use lightcone_model::session::Session;
-use lightcone_model::share_link::{Link, LinkTarget};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::process::Command;

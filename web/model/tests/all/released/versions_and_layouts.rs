@@ -3,8 +3,9 @@
 use super::{assert_same_run, expected, finish_loading, fixture, open};
 use crate::helpers::saved;
 use crate::tab::Tab;
-use lightcone_model::panel_layout::{PanelSlot, SplitterEdge};
-use lightcone_model::work::{Kind, WorkCommand};
+use lightcone_model::features::start::WorkCommand;
+use lightcone_model::page::panel_layout::{PanelSlot, SplitterEdge};
+use lightcone_model::persistence::work::Kind;
 use serde_json::{Value, json};
 
 const VERSIONS: &str = "5c618027/versions.storage.json";

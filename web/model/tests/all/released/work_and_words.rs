@@ -5,8 +5,9 @@ use crate::helpers::{action_count, assert_contains, saved};
 use crate::reports::{editor, pages};
 use crate::tab::Tab;
 use lightcone_exercises::sheet::SheetSpec;
-use lightcone_model::guide::GuideCommand;
-use lightcone_model::work::{Kind, WorkCommand};
+use lightcone_model::features::guide::GuideCommand;
+use lightcone_model::features::start::WorkCommand;
+use lightcone_model::persistence::work::Kind;
 use serde_json::json;
 
 const STORAGE: &str = "834d38b9/work.storage.json";

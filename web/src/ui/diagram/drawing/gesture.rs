@@ -5,9 +5,9 @@ use crate::ui::controls::{svg_circle, svg_line, svg_text};
 use crate::ui::diagram::retime::{fraction_to_px, px_to_us};
 use lightcone_base::format::format_ms;
 use lightcone_diagram::scene::{Point, Scene};
-use lightcone_model::command::{Command, SessionCommand};
+use lightcone_model::page::command::Command;
 use lightcone_model::session::{
-    DrawCommand, LanePoint, Session, first_free_point, lane_point_of, message_text,
+    DrawCommand, LanePoint, Session, SessionCommand, first_free_point, lane_point_of, message_text,
     unused_message_text,
 };
 use lightcone_trace::{NodeId, RecordId, RecordKind};

@@ -2,8 +2,8 @@
 
 use crate::platform;
 use lightcone_diagram::scene::Point;
-use lightcone_model::branches::BranchCommand;
-use lightcone_model::command::Command;
+use lightcone_model::features::branches::BranchCommand;
+use lightcone_model::page::command::Command;
 use lightcone_model::session::{DrawCommand, LanePoint};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

@@ -10,8 +10,8 @@ use lightcone_exercises::sheet::{
 };
 use lightcone_labs::LABS;
 use lightcone_model::Model;
+use lightcone_model::persistence::share_link::lab_id_in_json;
 use lightcone_model::session::Session;
-use lightcone_model::share_link::lab_id_in_json;
 use lightcone_spec::{ExerciseKind, ExerciseSettings};
 use std::rc::Rc;
 use yew::prelude::*;

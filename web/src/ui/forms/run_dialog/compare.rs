@@ -6,8 +6,9 @@ use crate::ui::forms::field::SettingInput;
 use lightcone_base::format::identifier_to_words;
 use lightcone_base::json::{InputError, JsonValue, millis_text, quote};
 
-use lightcone_model::branches::{BranchCommand, CompareTarget, compare_settings};
-use lightcone_model::command::Command;
+use lightcone_model::features::branches::BranchCommand;
+use lightcone_model::page::command::Command;
+use lightcone_model::session::{CompareTarget, compare_settings};
 use lightcone_scenario::Scenario;
 use lightcone_spec::{Param, ParamType, Value};
 use yew::prelude::*;

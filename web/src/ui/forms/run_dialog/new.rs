@@ -3,8 +3,8 @@
 use super::FormDialog;
 use crate::ui::controls::{ControlProps, select_option, selected_index, set_state};
 use lightcone_labs::LABS;
-use lightcone_model::command::Command;
-use lightcone_model::script::{ScriptCommand, empty_script};
+use lightcone_model::features::script::{ScriptCommand, empty_script};
+use lightcone_model::page::command::Command;
 use yew::prelude::*;
 
 fn select_row(name: &'static str, options: Vec<&str>, selected: &UseStateHandle<usize>) -> Html {

@@ -2,7 +2,7 @@
 
 use super::{hue_class, text_with_why_link};
 use crate::ui::controls::select_command;
-use lightcone_model::command::Command;
+use lightcone_model::page::command::Command;
 use lightcone_trace::frame::{Chip, ChipRow};
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 
 use crate::ui::controls::send;
 use lightcone_base::json::quote;
-use lightcone_model::command::Command;
+use lightcone_model::page::command::Command;
 use lightcone_trace::frame::SelectableRow;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, EventTarget};

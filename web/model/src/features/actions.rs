@@ -1,0 +1,273 @@
+//! Applies the user's actions to the run: requests, faults, situations and drawing.
+
+pub mod faults;
+pub mod lane_actions;
+pub mod load;
+
+use crate::features::log_viewer::to_sentence;
+use crate::features::{branches, script};
+use crate::page::Page;
+use crate::page::command::{Command, MenuRequest, MenuTarget, disabled_reason};
+use crate::session::{DrawCommand, DrawnArrow, Session, requests};
+use lightcone_engine::story::is_drawing;
+use lightcone_protocol::LaneRequest;
+use lightcone_protocol::SituationSetup;
+use lightcone_spec::LinkChange;
+use lightcone_split::split_point;
+use lightcone_trace::{Action, NodeId};
+
+/// Applies an action and continues playback. Tells the user if the action was refused or has
+/// created a branch.
+pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
+    if script::refuse_if_draft_has_error(page) {
+        return;
+    }
+
+    // The action may create a branch, and may pause a live run to go back in time.
+    let previous_branch = page.store.read().tree().current().id;
+    let was_live = page.store.read().stays_live();
+    page.store.change(action);
+    if was_live {
+        page.store.change(Session::resume_live);
+    }
+    page.dialogs.context_menu = None;
+    if page.is_presenting() {
+        // The step that was playing belongs to the run without this action.
+        page.guide.clear_animation_goal();
+    }
+
+    // Either the script or the simulator can refuse an action.
+    let refusal = match page.store.change(|s| s.script.take_problem()) {
+        Some(problem) => Some(to_sentence(&problem)),
+        None => page.store.read().refusal(),
+    };
+    if let Some(refusal) = refusal {
+        return page.notices.error(refusal);
+    }
+
+    let effect = page.store.change(Session::play_consequences);
+    if page.store.read().playback.is_live() {
+        page.throttle.defer_render();
+    }
+    // The panels render for this command, so the next frame only has to paint.
+    page.throttle.mark_rendered(page.platform.now_ms());
+    page.throttle.restart_clock();
+    branches::announce_new_branch(page, previous_branch, effect);
+}
+
+pub(crate) fn perform_action(page: &mut Page, action: Action) {
+    // Check a request again, because a setting may have changed since it was offered.
+    if matches!(action, Action::Request(_)) {
+        let s = page.store.read();
+        let json = action.json(s.run().names());
+        if let Err(error) = s.run().scenario().read_action(&json) {
+            return page.notices.error(error.to_string());
+        }
+    }
+    perform_in_order(page, action);
+}
+
+/// Like [`perform`], but a request may first wait for earlier ones.
+fn perform_in_order(page: &mut Page, action: Action) {
+    perform(page, |s| {
+        if matches!(action, Action::Request(_)) {
+            s.finish_earlier_requests();
+        }
+        s.apply_action(action.clone());
+    });
+    if let Action::Request(request) = &action
+        && page.store.read().manual_operation(request.node).is_some()
+    {
+        page.store.change(|s| s.pause_at_delivery(request));
+    }
+}
+
+pub(crate) fn perform_lane_request(page: &mut Page, node: NodeId, request: &LaneRequest) {
+    let action = requests::from_lane(&page.store.read(), node, request);
+    match action {
+        Some(action) => perform_in_order(page, action),
+        None => page.notices.error(format!(
+            "“{}” needs arguments here. Enter them in the request form, under More…",
+            request.label
+        )),
+    }
+}
+
+pub(crate) fn perform_json(page: &mut Page, json: &str) {
+    let parsed = page.store.read().run().scenario().read_action(json);
+    match parsed {
+        Ok(action) => perform_in_order(page, action),
+        // The menu stays open, so that the text can be corrected.
+        Err(error) => page.notices.error(error.to_string()),
+    }
+}
+
+/// Changes all links from the cursor on. A finished example is replayed from the start instead,
+/// because it contains none of the user's work.
+pub(crate) fn set_network(page: &mut Page, change: LinkChange, name: &str) {
+    let has_messages = page.store.read().run().trace().message_count() > 0;
+    if has_messages && page.store.read().is_finished_example() {
+        return replay_with_network(page, change, name);
+    }
+
+    perform(page, |s| {
+        s.apply_actions(vec![Action::Network(change)], name)
+    });
+
+    if change.loss_ppm > Some(0) && is_drawing(page.store.read().run().scenario()) {
+        page.notices.info(
+            "Loss does not affect the messages that you have drawn. Click an arrow to drop it."
+                .into(),
+        );
+    }
+    // This must not replace a notice about a new branch or a refusal.
+    if has_messages && page.notices.text().is_none() {
+        page.notices.info(format!("The run continues with {name}."));
+    }
+}
+
+pub(crate) fn replay_with_network(page: &mut Page, change: LinkChange, name: &str) {
+    let previous_branch = page.store.read().tree().current().id;
+    page.store.change(|s| s.replay_with_network(change, name));
+    page.throttle.restart_clock();
+    let effect = format!("The run plays again with {name}.");
+    branches::announce_new_branch(page, previous_branch, Some(effect));
+}
+
+/// Makes the request for a drawn arrow, or returns the menu to open if several fit.
+pub(crate) fn request_from_arrow(
+    page: &mut Page,
+    arrow: DrawnArrow,
+    at_us: Option<f64>,
+    menu_position: (i32, i32),
+) -> Option<MenuRequest> {
+    let DrawnArrow { from, to, .. } = arrow;
+    let target = MenuTarget::RequestOptions(arrow);
+    if !target.exists_in(page.store.read().run()) {
+        return None;
+    }
+
+    // Move the cursor to the arrow's start, and back if the sender cannot take a request there.
+    let previous_us = page.store.read().playback.view_us();
+    if let Some(at_us) = at_us {
+        page.store.change(|s| s.go_to_action_time(at_us));
+    }
+    let refusal = request_refusal(&page.store.read(), from);
+    if let Some(refusal) = refusal {
+        if at_us.is_some() {
+            page.store.change(|s| s.go_to_action_time(previous_us));
+        }
+        page.notices.error(refusal);
+        return None;
+    }
+
+    let mut options = requests::options_reaching(&page.store.read(), from, to);
+    match options.len() {
+        0 => {
+            let text = no_request_text(&page.store.read(), from, to);
+            page.notices.info(text);
+            None
+        }
+        1 => {
+            let request = options.remove(0).action;
+            perform(page, |s| requests::send_along_arrow(s, request, arrow));
+            None
+        }
+        _ => Some(MenuRequest {
+            target,
+            position_px: menu_position,
+        }),
+    }
+}
+
+/// Explains why a process cannot take a request at the cursor. `None` if it can.
+fn request_refusal(s: &Session, node: NodeId) -> Option<String> {
+    let reason = disabled_reason(s.process_status(usize::from(node)), "request")?;
+    Some(format!(
+        "{} cannot take a request at that time. {reason}",
+        s.process_name(node)
+    ))
+}
+
+/// Says that no request leads from `from` to `to`, and where the first request would go instead.
+fn no_request_text(s: &Session, from: NodeId, to: NodeId) -> String {
+    let text = format!(
+        "No request makes {} send a message to {} right now",
+        s.process_name(from),
+        s.process_name(to)
+    );
+    let recipient = requests::options_for_node(s, from)
+        .first()
+        .and_then(|option| requests::first_recipient(s, from, &option.action));
+    match recipient {
+        Some(other) if other != to => {
+            format!(
+                "{text}: it would contact {} instead.",
+                s.process_name(other)
+            )
+        }
+        _ => format!("{text}."),
+    }
+}
+
+/// Triggers the lab's situation with index `index`.
+#[split_point("details")]
+pub(crate) fn trigger_situation(page: &mut Page, index: usize) {
+    let situations = page.store.read().run().situations();
+    let Some(situation) = situations.into_iter().nth(index) else {
+        return;
+    };
+
+    match situation.how {
+        SituationSetup::Acts(actions) => {
+            perform(page, |s| s.apply_situation(actions, situation.name))
+        }
+        SituationSetup::Command { settings, .. } if !settings.is_empty() => {
+            // Replay the run with the settings that the situation needs, and then try again.
+            let next = page.store.read().replayed_with_settings(&settings);
+            match next {
+                Ok(next) => {
+                    page.replace_session(next, format!("prepare “{}”", situation.name));
+                    trigger_situation(page, index);
+                }
+                Err(error) => page
+                    .notices
+                    .error(format!("{}: {}.", situation.name, error.what)),
+            }
+        }
+        SituationSetup::Command { line, .. } => {
+            let action = page.store.read().run().scenario().read_line(&line);
+            match action {
+                Ok(action) => perform(page, |s| s.apply_actions(vec![action], situation.name)),
+                Err(error) => page
+                    .notices
+                    .error(format!("{}: {}.", situation.name, error.what)),
+            }
+        }
+        SituationSetup::Opens(id) => {
+            let spec = page.store.read().lab().spec();
+            page.open_builtin(spec, id);
+        }
+        SituationSetup::Cannot(reason) => {
+            page.notices.error(format!("{}: {reason}.", situation.name))
+        }
+    }
+}
+
+#[split_point("tools")]
+pub(crate) fn handle_draw_command(page: &mut Page, command: DrawCommand) {
+    if let Err(error) = page.store.change(|s| s.handle_draw_command(command)) {
+        page.notices.error(error.what);
+    }
+}
+
+/// The names and commands of the lab's situations that are requests, such as adding a broker.
+pub fn situation_requests(s: &Session) -> Vec<(&'static str, Command)> {
+    let mut requests = Vec::new();
+    for (index, situation) in s.run().situations().into_iter().enumerate() {
+        if matches!(situation.how, SituationSetup::Command { .. }) {
+            requests.push((situation.name, Command::Situation(index)));
+        }
+    }
+    requests
+}

@@ -1,0 +1,150 @@
+//! Opens, saves, prints and shares exercises, and opens the sheet and report dialogs.
+
+use super::report::{Content, ReportEditor, SavedRun, Section};
+use super::{ExerciseCommand, ExerciseId, build, default_id};
+use crate::features::export::{self, short_link};
+use crate::page::command::Command;
+use crate::page::platform::FigureFile;
+use crate::page::{Message, Page};
+use crate::persistence::outgoing::{Channel, outgoing};
+use crate::persistence::share_link::{self, Link};
+use crate::persistence::work::{Item, Kind, Version};
+use lightcone_diagram::svg;
+use lightcone_diagram::theme::Theme;
+use lightcone_script::experiment::Results;
+use lightcone_split::split_point;
+use std::cell::{Cell, RefCell};
+use std::rc::Rc;
+
+/// The state of the exercise, sheet and report dialogs.
+#[derive(Default)]
+pub struct DocumentDialogs {
+    pub exercise_id: Option<ExerciseId>,
+    /// Whether a link opened it.
+    pub opened_from_link: bool,
+    pub sheets_open: bool,
+    pub report_open: bool,
+    /// The sheet that this tab edits.
+    pub sheet: Rc<Cell<Option<Version>>>,
+    /// It outlives its dialog, so that the next run goes into the same report.
+    pub report: Option<Rc<RefCell<ReportEditor>>>,
+    /// The sheet to print instead of the figure.
+    pub html_to_print: Rc<RefCell<Option<String>>>,
+}
+
+impl DocumentDialogs {
+    /// The command that closes the open dialog.
+    pub(crate) fn close_command(&self) -> Option<Command> {
+        let sheets = self
+            .sheets_open
+            .then_some(ExerciseCommand::ClassSheets { open: false });
+        let exercise = sheets
+            .or(self.exercise_id.map(|_| ExerciseCommand::Close))
+            .map(Command::Exercise);
+        exercise.or(self.report_open.then_some(Command::Report { open: false }))
+    }
+}
+
+#[split_point("teaching")]
+pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
+    match command {
+        ExerciseCommand::Open => {
+            page.documents.exercise_id = Some(default_id(&page.store.read()));
+            page.documents.opened_from_link = false;
+        }
+        ExerciseCommand::Select(exercise_id) => page.documents.exercise_id = Some(exercise_id),
+        ExerciseCommand::Close => page.documents.exercise_id = None,
+        ExerciseCommand::ClassSheets { open } => {
+            page.store.change(|s| s.playback.pause());
+            page.documents.sheets_open = open;
+            page.documents.exercise_id = None;
+        }
+        ExerciseCommand::Save {
+            exercise: exercise_id,
+            with_answers,
+        } => {
+            let Ok(exercise) = build(exercise_id, &page.store.read()) else {
+                return;
+            };
+            let answers = if with_answers { "-answers" } else { "" };
+            let name = format!(
+                "{}-{}{answers}.pdf",
+                exercise.scenario.lab.spec().id,
+                exercise_id.to_link_value().replace('.', "-")
+            );
+            let title = page.store.read().title();
+            // The run would give away the answers.
+            let file = FigureFile { name, source: None };
+            let sheet = exercise.sheet(with_answers);
+            export::save_pdf(page, vec![sheet], Theme::Print, title, file);
+        }
+        ExerciseCommand::Print(exercise_id) => {
+            let Ok(exercise) = build(exercise_id, &page.store.read()) else {
+                return;
+            };
+            let sheet = svg::write_plain(&exercise.sheet(false), Theme::Print, exercise.title());
+            *page.documents.html_to_print.borrow_mut() = Some(format!("<figure>{sheet}</figure>"));
+            page.platform.print();
+        }
+        ExerciseCommand::CopyLink(exercise_id) => {
+            page.copy_run("link", &exercise_link(page, exercise_id))
+        }
+    }
+}
+
+pub(crate) fn show_report_dialog(page: &mut Page, open: bool) {
+    page.store.change(|s| s.playback.pause());
+    page.export.dialog_options = None;
+    page.documents.report_open = open;
+}
+
+#[split_point("tools")]
+pub(crate) fn add_open_run(page: &mut Page) {
+    let content = Content::Run(Rc::new(SavedRun::of(&page.store.read())));
+    let section = Section::new(content, short_link(&page.store.read(), Channel::FIGURE));
+    add_section(page, section);
+}
+
+/// Puts an experiment into the report and opens the dialog. The fragment has no `#`.
+pub(crate) fn add_experiment(page: &mut Page, results: Results, link_fragment: Option<String>) {
+    let content = Content::Experiment(Rc::new(results));
+    add_section(page, Section::new(content, link_fragment));
+}
+
+pub(crate) fn load_report(page: &mut Page, item: &Item) {
+    let editor = ReportEditor::new(page.platform.clone(), page.work.clone(), Some(item));
+    page.documents.report = Some(Rc::new(editor.into()));
+}
+
+fn add_section(page: &mut Page, section: Section) {
+    let editor = page.documents.report.get_or_insert_with(|| {
+        let newest = page.work.newest(Kind::Report);
+        Rc::new(ReportEditor::new(page.platform.clone(), page.work.clone(), newest.as_ref()).into())
+    });
+    editor.borrow_mut().include(section);
+    // As a message, it waits for the interpreter if another section needs that.
+    page.update(Message::Command(Command::Report { open: true }));
+}
+
+pub(crate) fn open_linked_exercise(page: &mut Page) {
+    page.documents.exercise_id = Link::parse(page.labs(), &page.platform.url_fragment())
+        .value("x")
+        .and_then(|text| ExerciseId::parse(&text));
+    page.documents.opened_from_link = page.documents.exercise_id.is_some();
+}
+
+/// A link to an exercise. It contains the run unless that is random.
+fn exercise_link(page: &Page, exercise_id: ExerciseId) -> String {
+    let scenario = page.store.read().scenario();
+    let base = page.platform.base_url();
+    let lab = scenario.lab.spec().id;
+    if !exercise_id.uses_open_run && scenario.lab.spec().program.is_none() {
+        return format!("{base}#lab={lab}&x={}", exercise_id.to_link_value());
+    }
+    let public = outgoing(&scenario, Channel::Readers).expect("the user has asked for a link");
+    let params = [("t", "0".to_string()), ("x", exercise_id.to_link_value())];
+    format!(
+        "{base}#{}",
+        share_link::write_fragment(lab, &public.scenario.to_json_line(), &params)
+    )
+}

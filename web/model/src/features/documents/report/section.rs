@@ -1,0 +1,252 @@
+//! What a report stores of a run or an experiment.
+
+use crate::page::parts::Part;
+use crate::page::platform::Platform;
+use crate::persistence::outgoing::{json_has_tests, link_has_tests};
+use crate::persistence::share_link::{WRITTEN_CHARS_MAX, holds_run};
+use crate::session::Session;
+use crate::session::links::{AXIS_NAMES, CLOCK_LABEL_NAMES, DETAIL_NAMES, name_of, parse_name};
+use lightcone_diagram::scene::Scene;
+use lightcone_diagram::{Axis, DiagramIndex, FigurePreset};
+use lightcone_engine::Run;
+use lightcone_exercises::report::{
+    Report, ReportFigures, ReportInput, ReportSection, begin_with_system,
+};
+use lightcone_figures::experiment::chart_scene;
+use lightcone_figures::figure::{Moment, ViewFigure};
+use lightcone_figures::{ViewId, ViewSource};
+use lightcone_script::experiment::Results;
+use lightcone_spec::ClockLabels;
+use lightcone_trace::RecordId;
+use serde::{Deserialize, Serialize};
+use std::cell::{OnceCell, RefCell};
+use std::ops::Range;
+use std::rc::Rc;
+use xxhash_rust::xxh64::xxh64;
+
+/// Records to simulate beyond those already played, so that a short run is complete.
+const RECORDS_AHEAD: u32 = 20_000;
+
+/// When the picture at the beginning of a section shows the system. These names are stored.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum SystemMoment {
+    Start,
+    End,
+}
+
+impl SystemMoment {
+    fn heading(self) -> &'static str {
+        match self {
+            SystemMoment::Start => "The system at the start",
+            SystemMoment::End => "The system at the end",
+        }
+    }
+
+    fn draw(self, run: &Run) -> Result<Scene, String> {
+        let mut figure = ViewFigure::default();
+        figure.view = ViewId::System;
+        figure.preset = Some(FigurePreset::Page);
+        figure.moment = match self {
+            SystemMoment::Start => Moment::Start,
+            SystemMoment::End => Moment::Cursor,
+        };
+        let mut run = run.fork();
+        run.seek(run.trace().len());
+        figure.lay_out(ViewSource::of(&run, &DiagramIndex::of(&run)))
+    }
+}
+
+#[derive(Serialize, Deserialize)]
+pub(crate) struct SavedRun {
+    scenario: String,
+    /// A hash of the scenario without its end, since playing on does not make it another run.
+    fingerprint: u64,
+    /// The lab and the scenario's name, which edited versions of a run share.
+    pub(super) origin: String,
+    title: String,
+    pub(super) is_program: bool,
+    records: u32,
+    /// The view settings, by their names in a link.
+    axis: String,
+    labels: String,
+    detail: String,
+    visible: Range<RecordId>,
+    #[serde(skip)]
+    run: OnceCell<Result<Run, String>>,
+    /// The figures that were drawn last.
+    #[serde(skip)]
+    figures: RefCell<Option<(FigureKey, Rc<ReportFigures>)>>,
+    /// The picture for each [`SystemMoment`], since every edit lays the report out again.
+    #[serde(skip)]
+    systems: [OnceCell<Result<Scene, String>>; 2],
+}
+
+/// Whether figures have only the visible part of the run, and the questions whose events they name.
+type FigureKey = (bool, Vec<[String; 2]>);
+
+impl SavedRun {
+    pub(crate) fn of(s: &Session) -> SavedRun {
+        let mut run = s.run().fork();
+        run.seek(run.trace().len());
+        if run.now_us() <= run.scenario().until_us {
+            run.seek_time(run.scenario().until_us, RECORDS_AHEAD);
+        }
+        run.extend(run.now_us());
+        let mut endless = s.scenario();
+        endless.until_us = 0;
+        let level = s.effective_detail();
+        SavedRun {
+            scenario: run.scenario().to_json_line(),
+            fingerprint: xxh64(endless.to_json_line().as_bytes(), 0),
+            origin: format!("{}.{}", s.lab().spec().id, run.scenario().name()),
+            title: s.title(),
+            is_program: s.program().is_some(),
+            records: run.trace().len(),
+            axis: name_of(&AXIS_NAMES, s.viewport.axis()).into(),
+            labels: name_of(&CLOCK_LABEL_NAMES, s.detail.clock_labels()).into(),
+            detail: name_of(&DETAIL_NAMES, s.detail.is_summary().then_some(level)).into(),
+            visible: s.visible_records(),
+            run: Ok(run).into(),
+            figures: RefCell::default(),
+            systems: Default::default(),
+        }
+    }
+
+    /// Simulates and draws the run when it is first needed.
+    pub(super) fn draw(
+        &self,
+        platform: &dyn Platform,
+        section: &Section,
+    ) -> Result<(&Run, Rc<ReportFigures>), String> {
+        if self.is_program && !platform.has_part(Part::Interpreter) {
+            // Another tab has added it while the dialog was open.
+            return Err("Open the report again to load the Python interpreter.".into());
+        }
+        let run = self.run.get_or_init(|| {
+            let scenario = platform.labs().parse(&self.scenario);
+            let mut run = Run::new(scenario.map_err(|error| error.to_string())?);
+            let missing = self.records.saturating_sub(run.trace().len());
+            run.seek_time(run.scenario().until_us, missing);
+            Ok(run)
+        });
+        let run = run.as_ref()?;
+        let key = (section.visible_only, section.input.questions.clone());
+        let mut cached = self.figures.borrow_mut();
+        cached.take_if(|(known, _)| *known != key);
+        let (_, figures) = cached.get_or_insert_with(|| {
+            let visible = self.visible.start..self.visible.end.min(run.trace().len());
+            let figures = ReportFigures::for_questions(
+                run,
+                parse_name(&AXIS_NAMES, Some(&self.axis)).unwrap_or(Axis::Story),
+                parse_name(&CLOCK_LABEL_NAMES, Some(&self.labels)).unwrap_or(ClockLabels::None),
+                section.visible_only.then_some(visible),
+                parse_name(&DETAIL_NAMES, Some(&self.detail)).flatten(),
+                &section.input.questions,
+            );
+            (key, Rc::new(figures))
+        });
+        Ok((run, Rc::clone(figures)))
+    }
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) enum Content {
+    Run(Rc<SavedRun>),
+    Experiment(Rc<Results>),
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub struct Section {
+    /// Its title is the section's heading.
+    pub input: ReportInput,
+    pub visible_only: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub system: Option<SystemMoment>,
+    pub(super) content: Content,
+    pub(super) link_fragment: Option<String>,
+}
+
+impl Section {
+    pub(crate) fn new(content: Content, link_fragment: Option<String>) -> Section {
+        Section {
+            input: ReportInput::default(),
+            visible_only: false,
+            system: None,
+            content,
+            link_fragment: link_fragment.filter(|text| text.len() <= WRITTEN_CHARS_MAX),
+        }
+    }
+
+    pub fn heading(&self) -> &str {
+        match (self.input.title.trim(), &self.content) {
+            ("", Content::Run(run)) => &run.title,
+            ("", Content::Experiment(results)) => &results.title,
+            (heading, _) => heading,
+        }
+    }
+
+    pub(super) fn run(&self) -> Option<&SavedRun> {
+        match &self.content {
+            Content::Run(run) => Some(run),
+            Content::Experiment(_) => None,
+        }
+    }
+
+    pub(super) fn has_same_content(&self, other: &Section) -> bool {
+        match (&self.content, &other.content) {
+            (Content::Run(a), Content::Run(b)) => a.fingerprint == b.fingerprint,
+            (Content::Experiment(a), Content::Experiment(b)) => a.text == b.text,
+            _ => false,
+        }
+    }
+
+    fn public_link(&self, platform: &dyn Platform) -> Option<&String> {
+        let fragment = self.link_fragment.as_ref();
+        fragment.filter(|fragment| !link_has_tests(platform.labs(), fragment))
+    }
+
+    /// Whether its link or its scenario file contains a program.
+    pub(super) fn gives_away_program(&self, platform: &dyn Platform) -> bool {
+        if let Some(run) = self.run() {
+            return run.is_program && !json_has_tests(&run.scenario);
+        }
+        // An experiment's link holds a run only to bring its program.
+        self.public_link(platform)
+            .is_some_and(|link| holds_run(link))
+    }
+
+    pub(super) fn lay_out(&self, platform: &dyn Platform) -> Result<ReportSection, String> {
+        let fragment = self.public_link(platform);
+        let link = fragment.map(|fragment| format!("{}#{fragment}", platform.base_url()));
+        match &self.content {
+            Content::Run(saved) => {
+                let (run, drawing) = saved.draw(platform, self)?;
+                let report = Report {
+                    run,
+                    drawing: &drawing,
+                    draft: &self.input,
+                    link: link.as_deref(),
+                };
+                let mut section = report.section();
+                if let Some(moment) = self.system {
+                    let picture = saved.systems[moment as usize].get_or_init(|| moment.draw(run));
+                    let heading = run.scenario().replacements().apply(moment.heading());
+                    begin_with_system(&mut section, picture.clone()?, &heading);
+                }
+                Ok(section)
+            }
+            Content::Experiment(results) => {
+                let chart = |measure| chart_scene(results, measure, ReportSection::CHART_WIDTH);
+                let (charts, tables) = (0..results.measures.len())
+                    .map(|measure| (chart(measure), results.table(measure)))
+                    .unzip();
+                let mut section = ReportSection::experiment(&results.text, charts, tables);
+                section.heading = self.heading().into();
+                section.caption.clone_from(&self.input.caption);
+                section.note = results.caption();
+                section.link = link;
+                Ok(section)
+            }
+        }
+    }
+}

@@ -1,0 +1,10 @@
+//! Embedding a run in another page.
+
+mod handlers;
+mod parent_messages;
+mod snippet;
+
+pub use handlers::ParentPage;
+pub(crate) use handlers::apply_query;
+pub use parent_messages::ParentNotifier;
+pub use snippet::embed_html;

@@ -1,0 +1,396 @@
+//! The experiment screen: edits the script, collects a worker's results, and opens single runs.
+//!
+//! An experiment's *text* is its script. If the script measures a user's program, the open run is
+//! *attached* to it, because the run holds that program. The *source* is the text together with the
+//! attached run.
+
+use crate::features::log_viewer::to_sentence;
+use crate::features::{documents, export, script};
+use crate::page::jobs::{ExperimentJob, Job, WorkerMessage};
+use crate::page::platform::{Guard, Worker};
+use crate::page::{Message, NO_WORKERS_MESSAGE, Page, WorkerRole, is_reload_of};
+use crate::persistence::outgoing::{Channel, outgoing};
+use crate::persistence::share_link::{self, Link, LinkTarget};
+use crate::persistence::storage::StorageArea;
+use crate::persistence::work::{Item, Kind, Version};
+use crate::session::Session;
+use lightcone_export::ExportFormat;
+use lightcone_scenario::Scenario;
+use lightcone_script::experiment::{
+    Edit, Experiment, Results, attach_program, detach_program, examples, futility, is_experiment,
+};
+use lightcone_script::{ScriptError, compile, is_program_file, lab_id};
+use lightcone_split::split_point;
+use std::rc::Rc;
+
+/// Stores a history entry's tag and the experiment's source, separated by a space. A reload needs
+/// it because the address may have no text, or an older one.
+const RELOAD_KEY: &str = "lightcone.open-experiment";
+const LINK_FIELD: &str = "experiment";
+/// Typing must pause this long before a worker starts.
+const DEBOUNCE_MS: u32 = 400;
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum ExperimentCommand {
+    /// Shows a script, or else the lab's first example.
+    Open(Option<String>),
+    Close,
+    /// The whole text after a keystroke.
+    Type(String),
+    Edit(Edit),
+    /// Computes the missing runs.
+    Start,
+    Stop,
+    OpenRun(usize),
+    SaveChart(ExportFormat),
+    SaveRuns,
+    AddToReport,
+}
+
+#[derive(Default)]
+pub struct ExperimentScreen {
+    pub is_open: bool,
+    pub text: String,
+    /// False if `text` comes from a menu. The menus edit the last text without an error, so they
+    /// are disabled while a typed text has one. Otherwise they would replace what the user typed.
+    pub is_typed: bool,
+    pub error: Option<ScriptError>,
+    /// The experiment of the last text without an error, and its results so far.
+    pub current: Option<(Experiment, Rc<Results>)>,
+    /// Why the current experiment would measure nothing. It then starts only on request.
+    pub futility: Option<String>,
+    pub examples: Vec<String>,
+    /// The user's own experiments, newest first.
+    pub saved: Vec<Item>,
+    /// What the last edit was saved as.
+    version: Option<Version>,
+    worker: Option<Box<dyn Worker>>,
+    start_timer: Option<Guard>,
+}
+
+impl ExperimentScreen {
+    pub fn is_running(&self) -> bool {
+        self.worker.is_some() || self.start_timer.is_some()
+    }
+
+    fn stop(&mut self) {
+        self.worker = None;
+        self.start_timer = None;
+    }
+
+    /// Closes the screen. The results stay, for a user who comes back from one of the runs.
+    pub(crate) fn close(&mut self) {
+        self.is_open = false;
+        self.stop();
+    }
+}
+
+#[split_point("tools")]
+pub(crate) fn handle(page: &mut Page, command: ExperimentCommand) {
+    match (command, page.experiment.current.clone()) {
+        (ExperimentCommand::Open(text), current) => {
+            let scenario = page.store.read().scenario();
+            let resumed = current.filter(|(experiment, _)| experiment.base().lab == scenario.lab);
+            let text = text.or(resumed.map(|_| page.experiment.text.clone()));
+            page.add_history_entry();
+            show(
+                page,
+                text.unwrap_or_else(|| examples(page.labs(), &scenario).remove(0)),
+            );
+            page.write_url_and_save();
+        }
+        (ExperimentCommand::Close, _) => {
+            page.add_history_entry();
+            page.experiment.close();
+            page.write_url_and_save();
+        }
+        (ExperimentCommand::Type(text), _) => edit(page, text),
+        (ExperimentCommand::Start, _) => start(page),
+        (ExperimentCommand::Stop, _) => page.experiment.stop(),
+        // The remaining commands need an experiment.
+        (_, None) => {}
+        (ExperimentCommand::Edit(change), Some((experiment, _))) => {
+            edit(page, experiment.edited(&change));
+            page.experiment.is_typed = false;
+        }
+        (ExperimentCommand::OpenRun(number), Some((experiment, _))) => {
+            open_run(page, &experiment, number)
+        }
+        (ExperimentCommand::SaveChart(format), Some((_, results))) => {
+            let source = match attached_run(page, &results.text) {
+                Some(run) => outgoing(&run, Channel::FIGURE)
+                    .map(|public| attach_program(&results.text, &public.scenario)),
+                None => Some(results.text.clone()),
+            };
+            export::save_chart(page, &results, format, source)
+        }
+        (ExperimentCommand::SaveRuns, Some((experiment, results))) => page.platform.download_text(
+            &experiment.run_table(&results).csv(),
+            "experiment.csv",
+            "text/csv",
+        ),
+        (ExperimentCommand::AddToReport, Some((_, results))) => {
+            let fragment = link_fragment(page, Channel::FIGURE);
+            documents::add_experiment(page, Rc::unwrap_or_clone(results), fragment)
+        }
+    }
+}
+
+#[split_point("tools")]
+fn show(page: &mut Page, source: String) {
+    page.notices.dismiss();
+    let (text, program) = detach_program(&source);
+    match program.map(|json| page.labs().parse(json)) {
+        Some(Ok(scenario)) if scenario.lab != page.store.read().lab() => {
+            page.replace_session(
+                Session::new(page.labs(), scenario),
+                "open an experiment".into(),
+            );
+        }
+        Some(Err(error)) => {
+            return page.notices.error(format!(
+                "The experiment's program cannot be opened. {error}"
+            ));
+        }
+        _ => {}
+    }
+    let text = text.to_string();
+    page.store.change(|s| s.playback.pause());
+    page.experiment.is_open = true;
+    page.on_start_screen = false;
+    page.experiment.saved = page.work.items(Some(Kind::Experiment));
+    // Discard the results of any other text.
+    page.experiment
+        .current
+        .take_if(|(_, results)| results.text != text);
+    set_text(page, text);
+    if page.experiment.futility.is_none() {
+        start(page);
+    }
+    if page.store.read().program().is_none() {
+        warn_about_missing_program(page);
+    }
+}
+
+#[split_point("tools")]
+pub(crate) fn open_file(page: &mut Page, source: &str) {
+    handle(page, ExperimentCommand::Open(Some(source.into())));
+    if detach_program(source).1.is_none() {
+        warn_about_missing_program(page);
+    }
+}
+
+/// Warns if the text asks for a program that it does not contain. It then measures whichever
+/// program is open, or else the first example.
+#[split_point("tools")]
+fn warn_about_missing_program(page: &mut Page) {
+    let open = page.store.read().lab();
+    let current = page.experiment.current.as_ref();
+    let spec = current
+        .map_or(open, |(experiment, _)| experiment.base().lab)
+        .spec();
+    if spec.program.is_some()
+        && lab_id(&page.experiment.text).is_some_and(|id| id == spec.id || is_program_file(id))
+    {
+        let title = spec.title;
+        page.notices.error(format!(
+            "This experiment does not contain its program, so it measures “{title}”. To measure \
+             another, open that first."
+        ));
+        page.notices.keep_until_dismissed();
+    }
+}
+
+/// The open run, if the text is about its program.
+fn attached_run(page: &Page, text: &str) -> Option<Scenario> {
+    let session = page.store.read();
+    let is_attached = session.program().is_some()
+        && lab_id(text).is_some_and(|id| id == session.lab().spec().id || is_program_file(id));
+    is_attached.then(|| session.scenario())
+}
+
+/// All that is needed to open the experiment again.
+fn source(page: &Page) -> String {
+    let text = &page.experiment.text;
+    match attached_run(page, text) {
+        Some(run) => attach_program(text, &run),
+        None => text.clone(),
+    }
+}
+
+fn keep_for_reload(page: &Page) {
+    let value = format!("{} {}", page.entry_tag(), source(page));
+    page.platform
+        .storage()
+        .replace(StorageArea::Session, RELOAD_KEY, Some(&value));
+}
+
+fn edit(page: &mut Page, text: String) {
+    let before = source(page);
+    set_text(page, text);
+    let after = source(page);
+    let screen = &page.experiment;
+    let title = screen
+        .current
+        .as_ref()
+        .map_or("Untitled", |(_, results)| &results.title);
+    let item = Item::new(Kind::Experiment, title, &after);
+    page.experiment.version = Some(page.work.save_text_edit(item, &before, screen.version));
+    keep_for_reload(page);
+    if page.experiment.futility.is_none() {
+        let start = Message::Command(ExperimentCommand::Start.into());
+        page.experiment.start_timer = Some(page.platform.set_timeout(DEBOUNCE_MS, start));
+    }
+}
+
+fn set_text(page: &mut Page, text: String) {
+    let labs = page.labs();
+    let open = page.store.read().scenario();
+    let screen = &mut page.experiment;
+    let parsed = Experiment::parse(labs, &text, Some(&open));
+    screen.stop();
+    screen.error = parsed.as_ref().err().cloned();
+    if let Ok(experiment) = parsed {
+        // Discard the results if the text or the lab has changed. With `lab program`, the same text
+        // may be about another program.
+        screen.current.take_if(|(old, results)| {
+            results.text != text || old.base().lab != experiment.base().lab
+        });
+        screen.futility = futility(&experiment).map(|clause| to_sentence(&clause));
+        let results = Rc::new(experiment.empty_results());
+        screen.current.get_or_insert((experiment, results));
+    }
+    let base = screen
+        .current
+        .as_ref()
+        .map(|(experiment, _)| experiment.base());
+    screen.examples = examples(labs, base.unwrap_or(&open));
+    screen.text = text;
+    screen.is_typed = true;
+}
+
+fn start(page: &mut Page) {
+    page.experiment.stop();
+    let Some((experiment, results)) = &page.experiment.current else {
+        return;
+    };
+    if page.experiment.error.is_some() || results.outcomes.len() == results.run_count {
+        return;
+    }
+    let job = Job::Experiment(ExperimentJob {
+        text: results.text.clone(),
+        base: experiment.base().to_json_line(),
+        first_run: results.outcomes.len(),
+    });
+    page.experiment.worker = WorkerRole::Experiment.spawn(page, &job);
+    if page.experiment.worker.is_none() {
+        page.notices.error(NO_WORKERS_MESSAGE.into());
+    }
+}
+
+/// Returns whether the screen must render now.
+pub(crate) fn on_worker_message(page: &mut Page, message: WorkerMessage) -> bool {
+    let screen = &mut page.experiment;
+    match (message, &mut screen.current) {
+        (WorkerMessage::Measured(number, outcome), Some((_, results))) => {
+            if screen.worker.is_some() && number == results.outcomes.len() {
+                Rc::make_mut(results).outcomes.push(outcome);
+            }
+            return page.throttle.try_render_panels();
+        }
+        (WorkerMessage::Error(error), _) => page.notices.error(to_sentence(&error)),
+        _ => {}
+    }
+    screen.worker = None;
+    true
+}
+
+fn open_run(page: &mut Page, experiment: &Experiment, number: usize) {
+    let text = experiment.complete_script_of(number);
+    match compile(page.labs(), &text, Some(experiment.base())) {
+        Ok(compiled) => page.open_new_run(compiled.scenario),
+        Err(error) => {
+            page.open_new_run(experiment.base().clone());
+            script::show_faulty_text(page, text, error);
+        }
+    }
+    page.notices
+        .info("This is one run of the experiment.".into());
+    page.notices.add_button((
+        "Back to the experiment",
+        ExperimentCommand::Open(None).into(),
+    ));
+}
+
+fn script_fragment(text: &str) -> String {
+    format!("script={}&edition=3", share_link::percent_encode(text))
+}
+
+/// A script's link. A user's own program has to travel with it, in the link of its run.
+fn link_fragment(page: &Page, channel: Channel) -> Option<String> {
+    let text = &page.experiment.text;
+    let Some(run) = attached_run(page, text) else {
+        return Some(script_fragment(text));
+    };
+    let json = outgoing(&run, channel)?.scenario.to_json_line();
+    Some(share_link::write_fragment(
+        run.lab.spec().id,
+        &json,
+        &[(LINK_FIELD, text.clone())],
+    ))
+}
+
+#[split_point("tools")]
+pub(crate) fn write_url(page: &Page) {
+    let fragment = link_fragment(page, Channel::Attachment { keeps_notes: true });
+    page.platform
+        .replace_fragment(&fragment.unwrap_or_else(|| script_fragment(&page.experiment.text)));
+    keep_for_reload(page);
+}
+
+#[split_point("tools")]
+pub(crate) fn copy_link(page: &Page) {
+    let fragment = link_fragment(page, Channel::Readers).unwrap_or_default();
+    let link = format!("{}#{fragment}", page.platform.base_url());
+    if attached_run(page, &page.experiment.text).is_some() {
+        page.copy_run("link", &link);
+    } else {
+        page.copy_text("link", &link);
+    }
+}
+
+pub(crate) fn linked_text(link: &Link) -> Option<String> {
+    match &link.target {
+        LinkTarget::Script(text) => is_experiment(text).then(|| text.clone()),
+        _ => link.value(LINK_FIELD),
+    }
+}
+
+pub(crate) fn open_linked(page: &mut Page) {
+    open_linked_or(page, None);
+}
+
+/// Opens the experiment in the address, if it has one. `later_source` replaces the address's text.
+fn open_linked_or(page: &mut Page, later_source: Option<&str>) {
+    let link = Link::parse(page.labs(), &page.platform.url_fragment());
+    let Some(text) = linked_text(&link) else {
+        return;
+    };
+    show(page, later_source.map_or(text, String::from));
+    if later_source.is_none() && matches!(link.target, LinkTarget::Script(_)) {
+        warn_about_missing_program(page);
+    }
+}
+
+/// Opens the linked experiment at the start. After a reload, the tab may have a later text.
+pub(crate) fn restore(page: &mut Page) {
+    let later = page
+        .platform
+        .storage()
+        .read(StorageArea::Session, RELOAD_KEY);
+    let later = later
+        .as_deref()
+        .and_then(|value| value.split_once(' '))
+        .filter(|(tag, _)| is_reload_of(&*page.platform, tag));
+    open_linked_or(page, later.map(|(_, source)| source));
+}

@@ -1,0 +1,106 @@
+//! What the user has marked in the diagram, and the sentences that a figure says about it.
+
+use crate::features::inspector::event_facts::list_events;
+use crate::session::Session;
+use lightcone_base::clock::Relation;
+use lightcone_diagram::{DiagramIndex, DiagramView, drawn_event_name};
+use lightcone_engine::Run;
+use lightcone_trace::RecordId;
+use lightcone_trace::causality::{is_event, relation};
+
+/// Whether the user has selected an event or drawn a cut.
+pub fn has_marks(s: &Session) -> bool {
+    s.cut.is_some() || !selected_events(s).is_empty()
+}
+
+/// The selected records that have a clock.
+fn selected_events(s: &Session) -> Vec<RecordId> {
+    let trace = s.run().trace();
+    let selected = s.selection.selected().into_iter().flatten();
+    selected
+        .filter(|&id| id < trace.len() && is_event(trace.record(id)))
+        .collect()
+}
+
+pub(super) fn without_marks(view: DiagramView) -> DiagramView {
+    DiagramView {
+        focus: None,
+        chosen: [None; 2],
+        ringed: Vec::new(),
+        cut: None,
+        ..view
+    }
+}
+
+/// Marks and names the selected events of a view that has the screen's cut.
+pub(super) fn with_marks(
+    s: &Session,
+    run: &Run,
+    index: &DiagramIndex,
+    view: DiagramView,
+) -> DiagramView {
+    let mut view = DiagramView {
+        cut: view.cut.clone(),
+        named: selected_events(s),
+        ..without_marks(view)
+    };
+    view.named.sort_unstable();
+    view.named.dedup();
+    view.chosen = [0, 1].map(|place| view.named.get(place).copied());
+    if let [event] = view.named[..] {
+        view.focus = Some(event);
+    }
+    let remark = describe_events(run, index, &view.named);
+    view.remarks.extend(remark);
+    // A cut refers to the whole run on screen.
+    if index.filter().is_some() {
+        view.cut = None;
+    }
+    if let (Some(cut), Some(_)) = (&s.cut, &view.cut) {
+        let mut verdict = cut.describe(run);
+        verdict[..1].make_ascii_lowercase();
+        view.remarks.push(format!("The cut is {verdict}"));
+    }
+    view
+}
+
+pub(crate) fn describe_selection(s: &Session) -> Option<String> {
+    describe_events(s.run(), s.index(), &selected_events(s))
+}
+
+/// How one event relates to the others, or two events to each other.
+fn describe_events(run: &Run, index: &DiagramIndex, events: &[RecordId]) -> Option<String> {
+    match *events {
+        [event] => Some(describe_concurrent(run, index, event)),
+        [a, b] => Some(describe_pair(run, index, a.min(b), a.max(b))),
+        _ => None,
+    }
+}
+
+/// Lists the events only if the figure has their names.
+fn describe_concurrent(run: &Run, index: &DiagramIndex, event: RecordId) -> String {
+    let trace = run.trace();
+    let name = drawn_event_name(run, index, event).unwrap_or_default();
+    let is_concurrent = |&id: &RecordId| {
+        is_event(trace.record(id)) && relation(trace, id, event) == Some(Relation::Concurrent)
+    };
+    let concurrent = Vec::from_iter(trace.ids().filter(is_concurrent));
+    let which = if concurrent.is_empty() {
+        "no event".into()
+    } else if index.drawn_name(event).is_some() {
+        list_events(run, index, &concurrent, event)
+    } else if trace.bands.is_empty() {
+        "the events between its past and its future".into()
+    } else {
+        "the faded events".into()
+    };
+    format!("Concurrent with {name}: {which}.")
+}
+
+fn describe_pair(run: &Run, index: &DiagramIndex, earlier: RecordId, later: RecordId) -> String {
+    let [a, b] = [earlier, later].map(|id| drawn_event_name(run, index, id).unwrap_or_default());
+    match relation(run.trace(), earlier, later) {
+        Some(Relation::Before) => format!("{a} happened before {b}, along the highlighted path."),
+        _ => format!("{a} and {b} are concurrent: no causal path joins them."),
+    }
+}

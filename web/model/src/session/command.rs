@@ -1,0 +1,113 @@
+//! The commands that concern only the session.
+
+use lightcone_diagram::{Axis, Orientation};
+use lightcone_spec::ClockLabels;
+use lightcone_trace::explanation::{Explanation, Question};
+use lightcone_trace::{MessageId, NodeId, RecordId};
+
+/// A command that affects only the session: playback, the selection and the visible range.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum SessionCommand {
+    /// Play or pause.
+    TogglePlay,
+    Step {
+        forward: bool,
+    },
+    /// Goes to the start or the end.
+    SeekEdge {
+        end: bool,
+    },
+    /// Goes to a time in microseconds.
+    Seek(f64),
+    /// Skips a fraction of the run.
+    Skip(f64),
+    /// Goes to just after a record.
+    SeekEvent(RecordId),
+    /// Goes to the next or previous step.
+    SeekStep {
+        forward: bool,
+    },
+    /// Goes to the step with this index.
+    GoToStep(usize),
+    Hover(Option<RecordId>),
+    /// Lights up a copy of a message in the diagram and in the System view.
+    HoverMessage(Option<(MessageId, u16)>),
+    /// Selects an event and moves time to it.
+    Select(Option<RecordId>),
+    /// Selects a second event without moving time.
+    CompareWith(RecordId),
+    /// Selects the next or previous event; with `extend`, as the second of a pair.
+    SelectNext {
+        forward: bool,
+        extend: bool,
+    },
+    /// Zooms by a factor around the cursor, if it is in view.
+    ZoomAtCursor(f64),
+    Zoom {
+        factor: f64,
+        /// As a fraction of the window.
+        centre: f64,
+    },
+    /// By a fraction of the window's width.
+    Pan(f64),
+    Fit,
+    /// Makes the window follow the cursor again.
+    FollowCursor,
+    SetClockLabels(ClockLabels),
+    SetAxis(Axis),
+    /// Toggles a message kind.
+    ToggleMessageKind(&'static str),
+    /// Clears all faults and runs until idle.
+    Settle,
+    /// Plays on until the user pauses.
+    KeepRunning,
+    /// Turns the generated requests of a live run on or off.
+    SendRequests(bool),
+    /// Starts a fresh live run with the same settings and generated requests.
+    RestartTraffic,
+    Speed {
+        faster: bool,
+    },
+    /// Sets the speed, as a multiple of the normal pace.
+    SetPace(f64),
+}
+
+/// A change to the lanes, the search, the cut or the explanation.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ViewCommand {
+    SetOrientation(Orientation),
+    /// Collapses or expands a lane.
+    ToggleLane(NodeId),
+    /// Gives each member of a process's group its own lane, or joins them again.
+    ToggleGroup(NodeId),
+    /// Moves a lane to an index.
+    MoveLane(NodeId, usize),
+    /// The hovered event in the compared branch.
+    HoverCompared(Option<RecordId>),
+    Search(String),
+    StopSearch,
+    NextHit {
+        forward: bool,
+    },
+    /// Places a cut. Per lane: its axis position and the first record outside the cut.
+    PlaceCut(Vec<(f64, RecordId)>),
+    /// Moves the cut on one lane.
+    MoveCutHandle(NodeId, f64, RecordId),
+    /// Moves the selected handle by one event.
+    StepCutHandle {
+        forward: bool,
+    },
+    /// Selects a lane's handle.
+    SelectCutHandle(NodeId),
+    RemoveCut,
+    /// Toggles the gap in the axis that starts at this time in µs; with `None`, the gap nearest the
+    /// cursor. In an overview, it opens or closes a step instead.
+    ToggleGap(Option<u64>),
+    /// Switches between the summary and every event.
+    ToggleRoutine,
+    ToggleOverview,
+    /// Answers a question from a lab's view, and selects the event that the answer is about.
+    Explain(Question),
+    /// Highlights a step of a violation, without selecting an event.
+    Highlight(Explanation),
+}

@@ -1,0 +1,204 @@
+//! "Keep sending requests": the requests that a live run gets by itself.
+//!
+//! Wall time decides only when a pattern starts. Within it, actions have fixed simulated times, at
+//! which playback stops for a frame.
+
+mod plan;
+
+use super::live_speed::has_drawn_message_in_transit;
+use crate::session::Session;
+use lightcone_scenario::Scenario;
+use lightcone_trace::Action;
+use plan::{Plan, TimedAction, next_plan};
+
+/// Seconds of quiet between patterns, in which to read the result.
+const PAUSE_S: f64 = 1.5;
+/// Seconds after which the next pattern starts even if the system is still busy.
+const INTERVAL_S_MAX: f64 = 12.0;
+/// Seconds of quiet after which the user is told why no request comes. A timer within a pattern
+/// runs down sooner.
+const UNEXPLAINED_QUIET_S_MAX: f64 = 6.0;
+/// The length of a fresh run before it grows. Its processes boot in that time.
+const FRESH_RUN_US: u64 = 1_000;
+
+/// Why "Keep sending requests" sends none.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TrafficHalt {
+    /// The switch stays on, because a repair or a timeout may help.
+    Blocked,
+    /// The switch has turned itself off.
+    Finished,
+}
+
+impl TrafficHalt {
+    pub fn sentence(self) -> &'static str {
+        match self {
+            TrafficHalt::Blocked => "No request would help right now.",
+            TrafficHalt::Finished => "The protocol has finished, so no more requests are sent.",
+        }
+    }
+}
+
+#[derive(Clone, Default)]
+pub(in crate::session) struct TrafficState {
+    is_on: bool,
+    /// The turn of the next pattern.
+    turn: usize,
+    /// Seconds since the last attempt to start a pattern.
+    waited_s: f64,
+    /// Seconds since the system was last busy.
+    quiet_s: f64,
+    /// What is left of the current pattern.
+    remaining: Vec<TimedAction>,
+    halt: Option<TrafficHalt>,
+    /// The run that `remaining` and `halt` are valid for.
+    planned_for: RunVersion,
+}
+
+/// Changes with every action, and when the run is replaced.
+#[derive(Clone, Copy, Default, PartialEq)]
+struct RunVersion {
+    generation: u32,
+    action_count: usize,
+}
+
+impl Session {
+    pub fn sends_requests(&self) -> bool {
+        self.live.traffic.is_on
+    }
+
+    pub fn traffic_halt(&self) -> Option<TrafficHalt> {
+        let traffic = &self.live.traffic;
+        if traffic.planned_for == self.run_version() {
+            traffic.halt
+        } else {
+            None
+        }
+    }
+
+    pub(in crate::session) fn set_sending_requests(&mut self, is_on: bool) {
+        self.live.traffic = TrafficState {
+            is_on,
+            turn: self.live.traffic.turn,
+            // The first pattern needs no pause.
+            waited_s: PAUSE_S,
+            quiet_s: PAUSE_S,
+            ..TrafficState::default()
+        };
+        if is_on {
+            self.keep_running();
+        }
+    }
+
+    /// Replaces the run by a live one with the same settings and only generated requests. The
+    /// patterns go on, so that it differs from the last fresh run.
+    pub(in crate::session) fn restart_traffic(&mut self) {
+        let current = self.run.scenario();
+        let mut scenario = Scenario {
+            seed: current.seed,
+            setup: current.setup.clone(),
+            network: current.network,
+            until_us: FRESH_RUN_US,
+            ..Scenario::empty(current.lab)
+        };
+        scenario.setup.hold_periods_mut().clear();
+        scenario.set_user_names(current.user_names());
+        for planned in &current.acts {
+            if let Action::Network(change) = &planned.act {
+                scenario.network = change.apply(scenario.network);
+            }
+        }
+
+        let mut next = self.restarted_with(scenario);
+        next.live.traffic.turn = self.live.traffic.turn;
+        next.resume_live();
+        next.set_sending_requests(true);
+        self.replace(next, "start a fresh run".into());
+    }
+
+    /// The time of the current pattern's next action. The user's own action ends a pattern.
+    pub(in crate::session) fn next_traffic_us(&self) -> Option<u64> {
+        let traffic = &self.live.traffic;
+        let at_us = traffic.remaining.first()?.at_us;
+        let is_valid = traffic.planned_for == self.run_version() && at_us >= self.playback.now_us();
+        is_valid.then_some(at_us)
+    }
+
+    /// Continues the current pattern, or starts the next once the last one has played out.
+    pub(in crate::session) fn send_request_if_due(&mut self, seconds: f64) {
+        if !self.sends_requests() {
+            return;
+        }
+        if self.next_traffic_us().is_none() {
+            self.live.traffic.remaining.clear();
+            if self.has_waited_for_pattern(seconds) {
+                self.plan_pattern();
+            }
+        }
+        if self.next_traffic_us() == Some(self.playback.now_us()) {
+            self.perform_due_actions();
+        }
+    }
+
+    fn run_version(&self) -> RunVersion {
+        RunVersion {
+            generation: self.run_generation,
+            action_count: self.run.scenario().acts.len(),
+        }
+    }
+
+    fn has_waited_for_pattern(&mut self, seconds: f64) -> bool {
+        let is_busy = if self.lab().script_profile().has_sequential_requests {
+            self.run.has_pending_events()
+        } else {
+            has_drawn_message_in_transit(&self.run, &self.index, &self.frame)
+        };
+
+        let traffic = &mut self.live.traffic;
+        traffic.waited_s += seconds;
+        traffic.quiet_s = if is_busy {
+            0.0
+        } else {
+            traffic.quiet_s + seconds
+        };
+        traffic.waited_s.min(traffic.quiet_s) >= PAUSE_S || traffic.waited_s >= INTERVAL_S_MAX
+    }
+
+    fn plan_pattern(&mut self) {
+        let plan = next_plan(self, self.live.traffic.turn);
+        let version = self.run_version();
+        let traffic = &mut self.live.traffic;
+        traffic.planned_for = version;
+        traffic.waited_s = 0.0;
+        traffic.halt = None;
+        match plan {
+            Plan::Send { turn, actions } => {
+                traffic.turn = turn + 1;
+                traffic.remaining = actions;
+                traffic.quiet_s = 0.0;
+            }
+            Plan::Wait if traffic.quiet_s < UNEXPLAINED_QUIET_S_MAX => {}
+            Plan::Wait => traffic.halt = Some(TrafficHalt::Blocked),
+            Plan::Finished => {
+                traffic.is_on = false;
+                traffic.halt = Some(TrafficHalt::Finished);
+            }
+        }
+    }
+
+    /// They are ordinary actions, but get no undo step.
+    fn perform_due_actions(&mut self) {
+        let now_us = self.playback.now_us();
+        self.forget_future();
+        let remaining = &mut self.live.traffic.remaining;
+        let due_count = remaining.partition_point(|timed| timed.at_us <= now_us);
+        for timed in remaining.drain(..due_count) {
+            self.run.apply_action(timed.action, now_us);
+            self.run.seek_time(now_us, u32::MAX);
+        }
+        self.live.traffic.planned_for = self.run_version();
+        self.after_action();
+        self.on_cursor_moved();
+        self.stop_at_violation();
+    }
+}

@@ -1,0 +1,106 @@
+//! The run simulated to its end, kept because an overview is framed again at every step.
+
+use crate::session::lookahead::last_significant_arrival_us;
+use crate::session::{RunKey, run_at_latest_record};
+use lightcone_diagram::DiagramIndex;
+use lightcone_engine::Run;
+use lightcone_trace::frame::Panel;
+use std::cell::OnceCell;
+
+/// A longer run is fitted only as an overview. Otherwise its axis is linear, and scrolls.
+const FITTED_RECORDS_MAX: u32 = 4_000;
+/// A longer run is not simulated in advance. For a program, the lower limit applies.
+const OVERVIEW_RECORDS_MAX: u32 = 40_000;
+/// Playback continues past the end while messages are under way. The framing follows this many of
+/// them in a row.
+const OVERRUN_MESSAGES_MAX: usize = 8;
+
+pub(in crate::session) struct Forecast {
+    key: RunKey,
+    run: Run,
+    index: DiagramIndex,
+    /// The titles of the views that have something to show at the end.
+    filled_views: OnceCell<Vec<String>>,
+}
+
+impl Forecast {
+    /// A copy of the run that has been simulated as far as playback would go, if that is quick.
+    /// With `awaits_messages`, that is until the messages in transit at the end have arrived. A run
+    /// that `is_slow` to simulate gets a lower limit on its records.
+    pub(in crate::session) fn new(
+        run: &Run,
+        index: &DiagramIndex,
+        key: RunKey,
+        is_slow: bool,
+        awaits_messages: bool,
+    ) -> Option<Forecast> {
+        let records_max = if is_slow {
+            FITTED_RECORDS_MAX
+        } else {
+            OVERVIEW_RECORDS_MAX
+        };
+        let budget = records_max.checked_sub(run.trace().len())?;
+        let mut run = run_at_latest_record(run);
+        let mut until_us = run.scenario().until_us.max(run.now_us());
+        let mut index = index.clone();
+        for _ in 0..=OVERRUN_MESSAGES_MAX {
+            if !run.seek_time(until_us, budget) || run.interruption().is_some() {
+                return None;
+            }
+            index.update(&run);
+            if !awaits_messages {
+                break;
+            }
+            let Some(arrival_us) = last_significant_arrival_us(&run, &run.frame(), &index) else {
+                break;
+            };
+            // Continue until that arrival, but to at most twice the scenario's length.
+            until_us = arrival_us.min(2 * run.scenario().until_us).max(until_us);
+        }
+        Some(Forecast {
+            key,
+            run,
+            index,
+            filled_views: OnceCell::new(),
+        })
+    }
+
+    pub(in crate::session) fn run(&self) -> &Run {
+        &self.run
+    }
+
+    pub(in crate::session) fn index(&self) -> &DiagramIndex {
+        &self.index
+    }
+
+    pub(in crate::session) fn is_behind(&self, run: &Run) -> bool {
+        run.trace().len() > self.run.trace().len()
+    }
+
+    pub(in crate::session) fn is_for(&self, run: &Run, key: RunKey) -> bool {
+        self.key == key && !self.is_behind(run)
+    }
+
+    pub(in crate::session) fn is_long(&self) -> bool {
+        self.run.trace().len() > FITTED_RECORDS_MAX
+    }
+
+    /// Whether the view with this title has something to show at the end.
+    pub(in crate::session) fn fills_view(&self, title: &str) -> bool {
+        let titles = self.filled_views.get_or_init(|| {
+            let filled = self.run.views().into_iter().filter(has_content);
+            filled.map(|view| view.title().into()).collect()
+        });
+        titles.iter().any(|filled| filled == title)
+    }
+}
+
+pub(in crate::session) fn has_content(panel: &Panel) -> bool {
+    match panel {
+        Panel::Table { rows, .. } => !rows.is_empty(),
+        Panel::Chips {
+            rows, conclusion, ..
+        } => !rows.is_empty() || !conclusion.is_empty(),
+        _ => true,
+    }
+}

@@ -1,0 +1,150 @@
+//! What the page says at the cursor. In a user's run, that is only what has happened so far.
+
+use crate::session::{ScenarioCacheKey, Session};
+use lightcone_diagram::StepHeading;
+use lightcone_engine::story::{Story, StoryBuilder, StoryStep};
+use lightcone_trace::RecordId;
+use std::cell::RefCell;
+use std::ops::Range;
+use std::sync::Arc;
+
+/// Stands for a step that has begun, but has nothing to tell yet.
+const UNTOLD: &str = "…";
+/// Keeps the cost of rendering a live run constant. A pause lists all steps.
+const LIVE_STEPS_MAX: usize = 12;
+
+/// The end of the story as it was at the cursor.
+#[derive(Default)]
+pub(in crate::session) struct PresentCache(RefCell<Option<Present>>);
+
+struct Present {
+    scenario: ScenarioCacheKey,
+    /// Heartbeats do not change the story.
+    last_news: Option<RecordId>,
+    builder: StoryBuilder,
+    story: Arc<Story>,
+}
+
+impl Session {
+    /// Whether an author has chosen the run and its words.
+    pub(in crate::session) fn is_prepared(&self) -> bool {
+        let is_example = self.story.is_builtin() && !self.live.has_started;
+        is_example || self.overview.has_guide()
+    }
+
+    /// It may lack all but its last steps.
+    pub(in crate::session) fn story_at_cursor(&self) -> Arc<Story> {
+        let whole = self.story.episodes();
+        let position = self.run.position();
+        if position >= whole.log.record_count() || !self.is_story_current() {
+            return Arc::clone(whole);
+        }
+        let scenario = self.scenario_cache_key();
+        let last_news = self.index.last_in_foreground(position);
+        let mut cache = self.present.0.borrow_mut();
+        cache.take_if(|present| present.scenario != scenario);
+        if let Some(present) = cache
+            .as_ref()
+            .filter(|present| present.last_news == last_news)
+        {
+            return Arc::clone(&present.story);
+        }
+
+        let mut builder = cache
+            .take()
+            .map_or_else(|| StoryBuilder::new(&self.run), |present| present.builder);
+        let begun = whole.steps.partition_point(|step| step.first < position);
+        let latest = &whole.steps[begun.saturating_sub(StoryBuilder::OPEN_STEPS + 1)..begun];
+        let story = Arc::new(builder.extend(&self.run, latest.to_vec(), position));
+        *cache = Some(Present {
+            scenario,
+            last_news,
+            builder,
+            story: Arc::clone(&story),
+        });
+        story
+    }
+
+    /// The number of steps that may be shown. Someone who has paused and gone back also gets those
+    /// that they have seen, in order to return to them.
+    pub fn revealed_step_count(&self) -> usize {
+        let steps = self.story.steps();
+        if self.is_prepared() {
+            steps.len()
+        } else if self.playback.is_playing() {
+            steps.partition_point(|step| step.event.id < self.run.position())
+        } else {
+            steps.partition_point(|step| step.event.id < self.run.trace().len())
+        }
+    }
+
+    /// The indices of the steps under "What happens".
+    pub fn listed_steps(&self) -> Range<usize> {
+        let count = self.revealed_step_count();
+        if self.playback.is_live() {
+            count.saturating_sub(LIVE_STEPS_MAX)..count
+        } else {
+            0..count
+        }
+    }
+
+    /// The first record of a step, if it is automatic and the user has not seen its end.
+    fn start_if_unfinished(&self, index: usize) -> Option<RecordId> {
+        let step = self.story.automatic_step(index)?;
+        let last = step.clauses.last()?.record;
+        let is_current = (step.first + 1..=last).contains(&self.run.position());
+        let is_unfinished = is_current || last >= self.run.trace().len();
+        (is_unfinished && !self.is_prepared()).then_some(step.first)
+    }
+
+    /// The latest step at the cursor that tells of a record from `first` on. There can be several,
+    /// because a repetition begins as separate steps.
+    fn step_so_far(&self, first: RecordId) -> Option<StoryStep> {
+        let story = self.story_at_cursor();
+        let mut steps = story.steps.iter();
+        steps
+            .rfind(|step| step.clauses.iter().any(|clause| clause.record >= first))
+            .cloned()
+    }
+
+    pub fn step_text(&self, index: usize) -> String {
+        match self.start_if_unfinished(index) {
+            Some(first) if !self.story.has_own_text(index) => {
+                let step = self.step_so_far(first);
+                let text = step.as_ref().map_or(UNTOLD, |step| &step.text);
+                self.run.scenario().replacements().apply(text)
+            }
+            _ => self.story.steps()[index].event.step.says.clone(),
+        }
+    }
+
+    /// The different sentences of the last steps that have begun, each with its step's index.
+    pub fn latest_sentences(&self) -> Vec<(usize, String)> {
+        let end = self
+            .story
+            .current_step(&self.run)
+            .map_or(0, |last| last + 1);
+        let mut sentences = Vec::new();
+        for index in end.saturating_sub(StoryBuilder::OPEN_STEPS)..end {
+            for sentence in self.step_text(index).split_inclusive(". ") {
+                let entry = (index, sentence.trim().to_string());
+                if entry.1 != UNTOLD && !sentences.contains(&entry) {
+                    sentences.push(entry);
+                }
+            }
+        }
+        sentences
+    }
+
+    pub(in crate::session) fn heading_at_cursor(&self, index: usize) -> StepHeading {
+        if index >= self.revealed_step_count() {
+            return self.story.heading_from(index, None);
+        }
+        match self.start_if_unfinished(index) {
+            Some(first) => self
+                .story
+                .heading_from(index, self.step_so_far(first).as_ref()),
+            None => self.story.heading(index),
+        }
+    }
+}
