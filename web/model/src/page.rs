@@ -145,7 +145,7 @@ impl Page {
 
     /// The diagram's size along the time axis, in pixels.
     pub(crate) fn diagram_length(&self) -> f64 {
-        let orientation = self.store.read().lane_settings.orientation();
+        let orientation = self.store.read().view.lane_settings.orientation();
         self.canvases.diagram_length(orientation)
     }
 

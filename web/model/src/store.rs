@@ -1,6 +1,6 @@
 //! Shared state with a version counter, so that components can compare properties cheaply.
 
-use crate::session::Session;
+use crate::session::{Session, Viewer};
 use std::cell::{Cell, Ref, RefCell};
 use std::rc::Rc;
 
@@ -45,6 +45,13 @@ impl<T: 'static> Store<T> {
             store: Rc::clone(self),
             version: self.version.get(),
         }
+    }
+}
+
+impl Store {
+    /// Like [`Store::change`], for a handler that must not change the document.
+    pub fn view<R>(&self, change: impl FnOnce(&mut Viewer) -> R) -> R {
+        self.change(|session| change(&mut session.viewer()))
     }
 }
 

@@ -128,9 +128,9 @@ fn add_seek_methods(api: &ApiBuilder) {
             ))
         })?;
         if id < 0.0 {
-            session.seek_time(0.0)
+            session.viewer().seek_time(0.0)
         } else {
-            session.seek_event(id as u32)
+            session.viewer().seek_event(id as u32)
         }
         Ok(())
     });
@@ -150,7 +150,7 @@ fn add_seek_methods(api: &ApiBuilder) {
                     ))
                 })?,
         };
-        if !session.run_until(until_us) {
+        if !session.viewer().run_until(until_us) {
             let records = session.run().trace().len();
             let at = millis_text(session.run().now_us());
             return Err(js_error(&format!(
@@ -195,7 +195,7 @@ pub(crate) fn install_api(
         Ok(format!("{:016x}", session.run().hash()).into())
     });
     api.add_getter("scenario", |session| {
-        JSON::parse(&session.scenario().to_json())
+        JSON::parse(&session.document.scenario().to_json())
     });
     api.add_method("locate", move |event| {
         let is_id = |n: &f64| n.fract() == 0.0 && (0.0..f64::from(u32::MAX)).contains(n);
@@ -224,7 +224,7 @@ fn load_scenario(session: &mut Session, scenario: JsValue) -> Result<(), JsValue
     let next = Session::new(BUILT_IN, scenario);
     let label = format!("open {}", next.title());
     session.replace(next, label);
-    session.playback.pause();
+    session.player.playback.pause();
     Ok(())
 }
 

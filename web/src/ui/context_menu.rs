@@ -7,13 +7,12 @@ use crate::ui::script::NameForm;
 use lightcone_base::format::{capitalised, format_ms};
 use lightcone_diagram::Orientation;
 use lightcone_model::Model;
-use lightcone_model::features::actions::faults;
-use lightcone_model::features::actions::situation_requests;
+use lightcone_model::features::actions::{faults, situation_requests};
 use lightcone_model::page::command::{
     Command, MenuRequest, MenuTarget, disabled_reason, move_lane_command,
 };
 use lightcone_model::session::{
-    DrawnArrow, NameTarget, Session, SessionCommand, ViewCommand, message_route, requests,
+    DrawnArrow, NameTarget, PlayerCommand, Session, ViewCommand, message_route, requests,
 };
 use lightcone_spec::DELAY_US_MIN;
 use lightcone_trace::frame::Status;
@@ -82,7 +81,7 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
     // Show the time, since a user who clicks a lane's past might expect to act there.
     let is_link = matches!(props.menu.target, MenuTarget::Link(..));
     let is_node = matches!(props.menu.target, MenuTarget::Node(_));
-    let now = is_node.then(|| format!("now, at {}", format_ms(s.playback.now_us())));
+    let now = is_node.then(|| format!("now, at {}", format_ms(s.player.playback.now_us())));
     let height_px = if is_link {
         LINK_FORM_HEIGHT_PX
     } else {
@@ -183,7 +182,7 @@ fn rename_command(menu: MenuRequest) -> Option<Command> {
 
 fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuEntry>) {
     let process = &s.frame().processes[usize::from(node)];
-    let name = s.process_name(node);
+    let name = s.document.process_name(node);
     let entry = |action: Action| {
         MenuEntry::from_action(
             action.kind(),
@@ -219,7 +218,8 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
         let Some(armed) = process.timers.iter().find(|t| t.name == timer) else {
             continue;
         };
-        let remaining = format_ms((armed.due_us as f64 - s.playback.view_us()).max(0.0) as u64);
+        let remaining =
+            format_ms((armed.due_us as f64 - s.player.playback.view_us()).max(0.0) as u64);
         entries.push(MenuEntry::from_action(
             format!(
                 "fire the {} timer (due in {remaining})",
@@ -234,13 +234,13 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
         entries
             .push(MenuEntry::new("fire a timer", command).disabled(Some("No timer is running.")));
     }
-    let text = if s.lane_settings.collapsed().contains(&node) {
+    let text = if s.view.lane_settings.collapsed().contains(&node) {
         "expand this lane"
     } else {
         "collapse this lane"
     };
     entries.push(MenuEntry::new(text, ViewCommand::ToggleLane(node)));
-    let is_vertical = s.lane_settings.orientation() == Orientation::Down;
+    let is_vertical = s.view.lane_settings.orientation() == Orientation::Down;
     let lanes = s.lanes();
     for (forward, text) in [
         (false, ["move lane up", "move lane left"]),
@@ -268,8 +268,8 @@ fn link_entries(s: &Session, a: u16, b: u16, menu: MenuRequest) -> (String, Vec<
     entries.push(MenuEntry::new("link settings…", open_form));
     let title = format!(
         "Link between {} and {}",
-        s.process_name(a),
-        s.process_name(b)
+        s.document.process_name(a),
+        s.document.process_name(b)
     );
     (title, entries)
 }
@@ -304,7 +304,7 @@ fn message_entries(s: &Session, id: u32, copy: u16) -> (String, Vec<MenuEntry>) 
     if !s.is_holding() {
         for ms in DELAYS_MS.into_iter() {
             let remaining_us = flight.map_or(0, |f| {
-                (f.arrive_us as f64 - s.playback.view_us()).max(0.0) as u64
+                (f.arrive_us as f64 - s.player.playback.view_us()).max(0.0) as u64
             });
             entries.push(entry(
                 format!("delay by {ms} ms"),
@@ -345,7 +345,7 @@ fn past_message_entries(s: &Session, id: u32) -> (String, Vec<MenuEntry>) {
         "go back and duplicate it".into(),
         MessageChange::Duplicate,
     ));
-    let command = Command::Session(SessionCommand::SeekEvent(message.send));
+    let command = Command::Player(PlayerCommand::SeekEvent(message.send));
     entries.push(MenuEntry::new("go to its send event", command));
     (
         format!(
@@ -360,8 +360,8 @@ fn past_message_entries(s: &Session, id: u32) -> (String, Vec<MenuEntry>) {
 /// The requests that fit a drawn arrow.
 fn arrow_request_entries(s: &Session, arrow: DrawnArrow) -> (String, Vec<MenuEntry>) {
     let DrawnArrow { from, to, .. } = arrow;
-    let name = |node: u16| s.process_name(node);
-    let request_disabled = disabled_reason(s.process_status(usize::from(from)), "request");
+    let name = |node: u16| s.document.process_name(node);
+    let request_disabled = disabled_reason(s.document.process_status(usize::from(from)), "request");
     let entry = |offer: requests::RequestOption| {
         MenuEntry::new(offer.label, Command::SendAlongArrow(offer.action, arrow))
             .disabled(request_disabled)

@@ -34,7 +34,7 @@ use lightcone_diagram::scene::Point;
 use lightcone_model::Model;
 use lightcone_model::features::memory_trace::FileId;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::ViewCommand;
 use lightcone_trace::RecordId;
 use web_sys::{Element, HtmlDialogElement, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
@@ -56,9 +56,9 @@ pub(crate) struct ControlProps {
 /// A click on an event selects it. With Shift, it is compared with the selected one.
 pub(crate) fn select_command(id: RecordId, e: &MouseEvent) -> Command {
     if e.shift_key() {
-        Command::Session(SessionCommand::CompareWith(id))
+        Command::View(ViewCommand::CompareWith(id))
     } else {
-        Command::Session(SessionCommand::Select(Some(id)))
+        Command::View(ViewCommand::Select(Some(id)))
     }
 }
 

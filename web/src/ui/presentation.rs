@@ -37,7 +37,7 @@ pub(crate) fn header(page: &Page, on_command: &Callback<Command>) -> Html {
         <header class="stage-title">
             <h1>{ s.stage_title() }</h1>
             { broken_warning(&s) }
-            if !s.question.hides_explanations() {
+            if !s.view.question.hides_explanations() {
                 <p class="verdict">
                     <span class={sign} aria-hidden="true" />
                     <span>{ verdict }</span>
@@ -107,7 +107,7 @@ pub(crate) fn actions(page: &Page, on_command: &Callback<Command>) -> Html {
     let s = page.store.read();
     let choice = |view: ViewId| {
         let is_current = enlarged.as_ref() == Some(&view);
-        let title = view.title_among(s.panels());
+        let title = view.title_among(s.document.panels());
         menu_choice(&title, is_current, ScreenCommand::Enlarge(view), on_command)
     };
     let diagram = LayoutCommand::SetMainArea(MainArea::Diagram);

@@ -6,7 +6,7 @@ use crate::ui::screen::SectionProps;
 use lightcone_model::Model;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::screen::{ScreenCommand, Section, Sheet};
-use lightcone_model::session::{Session, SessionCommand, StepEdit, StoryStep};
+use lightcone_model::session::{PlayerCommand, Session, StepEdit, StoryStep};
 use lightcone_scenario::{Step, TITLE_BYTES_MAX};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
@@ -16,7 +16,7 @@ use yew::prelude::*;
 pub(crate) fn StepsSection(props: &SectionProps) -> Html {
     let s = props.model.get();
     let on_command = &props.frame.on_command;
-    let current = s.story.current_step(s.run());
+    let current = s.view.story.current_step(s.run());
     let list = use_node_ref();
     use_current_step_in_view(
         &list,
@@ -25,13 +25,13 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
     );
 
     let listed = if props.frame.is_expanded {
-        0..s.story.steps().len()
+        0..s.view.story.steps().len()
     } else {
         s.listed_steps()
     };
     let item = |index: usize| {
         if props.frame.is_expanded {
-            render_editor(&s, index, &s.story.steps()[index], on_command)
+            render_editor(&s, index, &s.view.story.steps()[index], on_command)
         } else {
             render_step(&s, index, current, on_command)
         }
@@ -48,7 +48,7 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
                 <p class="note add-step">
                     { "Click an event in the diagram to add a step there." }
                 </p>
-            } else if s.story.steps().is_empty() {
+            } else if s.view.story.steps().is_empty() {
                 <p class="note">{ "Nothing has happened yet. Send a request to start." }</p>
             }
             <ol
@@ -57,7 +57,7 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
                 { for listed.map(item) }
             </ol>
             if props.frame.is_expanded {
-                for problem in s.story.problems() {
+                for problem in s.view.story.problems() {
                     <p class="note">{ problem }</p>
                 }
             }
@@ -83,7 +83,7 @@ fn render_step(
         <li {class} key={index}>
             <button
                 aria-current={(current == Some(index)).then_some("step")}
-                onclick={send(on_command, SessionCommand::GoToStep(index))}
+                onclick={send(on_command, PlayerCommand::GoToStep(index))}
             >
                 <i class="number">{ index + 1 }</i>
                 { " " }
@@ -175,14 +175,14 @@ fn render_editor(
             </button>
         }
     };
-    let is_current = s.story.current_step(s.run()) == Some(index);
-    let later = (number < s.story.steps().len()).then_some(StepEdit::SwapWithNext(index));
+    let is_current = s.view.story.current_step(s.run()) == Some(index);
+    let later = (number < s.view.story.steps().len()).then_some(StepEdit::SwapWithNext(index));
     html! {
         <li class={classes!("step-editor", is_current.then_some("current"))} key={step.event.id}>
             <button
                 class="number"
                 aria-label={format!("Go to step {number}")}
-                onclick={send(on_command, SessionCommand::GoToStep(index))}
+                onclick={send(on_command, PlayerCommand::GoToStep(index))}
             >
                 { number }
             </button>
@@ -296,11 +296,16 @@ pub(crate) fn CurrentStep(
             platform::post_to_parent(&message, &origin);
         }
     });
-    let texts = s.story.steps().iter().map(|step| &step.event.step.says);
+    let texts = s
+        .view
+        .story
+        .steps()
+        .iter()
+        .map(|step| &step.event.step.says);
     let longest = texts.max_by_key(|text| text.len()).cloned();
     html! {
         <section class="current-step" aria-label="Current step" data-longest={longest} ref={card}>
-            if let Some(index) = s.story.current_step(s.run()) {
+            if let Some(index) = s.view.story.current_step(s.run()) {
                 <i class="number">{ index + 1 }</i>
                 <p>
                     { s.step_text(index) }
@@ -321,9 +326,9 @@ pub(crate) fn CurrentStep(
 #[component]
 pub(crate) fn LiveLog(ControlProps { model, .. }: &ControlProps) -> Html {
     let s = model.get();
-    let is_heard = s.playback.is_live() && s.playback.is_watchable();
+    let is_heard = s.player.playback.is_live() && s.player.playback.is_watchable();
     // Heartbeats do not change the sentences.
-    let news = is_heard.then(|| (s.scenario_cache_key(), s.latest_news()));
+    let news = is_heard.then(|| (s.document.scenario_cache_key(), s.document.latest_news()));
     let sentences = use_memo(news, |news| match news {
         Some(_) => s.latest_sentences(),
         None => Vec::new(),

@@ -19,7 +19,7 @@ use lightcone_figures::system::{
 };
 use lightcone_model::Model;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::{RecordIdsCacheKey, Session, SessionCommand};
+use lightcone_model::session::{RecordIdsCacheKey, Session, ViewCommand};
 use lightcone_trace::frame::Frame;
 use std::rc::Rc;
 use web_sys::{Element, HtmlElement};
@@ -198,7 +198,7 @@ impl SystemView {
             self.gestures = Gestures::default();
         }
         let is_visible = props.is_shown && self.options.room.0 > 0.0;
-        let run_key = is_visible.then(|| s.record_ids_cache_key());
+        let run_key = is_visible.then(|| s.document.record_ids_cache_key());
         if self.run_key != run_key {
             self.run_key = run_key;
             self.recent_cards = RecentCards::default();
@@ -208,12 +208,12 @@ impl SystemView {
             return;
         }
 
-        let is_playing = s.playback.is_playing();
+        let is_playing = s.player.playback.is_playing();
         let (source, frame) = shown_run(&s, props.is_compared);
-        let mut system = System::new(source, frame, s.detail.hidden_kinds());
+        let mut system = System::new(source, frame, s.view.detail.hidden_kinds());
         self.recent_cards
             .mark_changes(source, &mut system, is_playing);
-        self.options.now_us = s.playback.view_us();
+        self.options.now_us = s.player.playback.view_us();
         self.options.is_moving = is_playing;
         self.options.font_min_px = props.font_min_px;
         self.options.has_buttons = props.has_buttons;
@@ -229,7 +229,7 @@ impl SystemView {
                 return render_plain(&message.drawing);
             }
             let key = message.flight.key;
-            let is_pointed = s.selection.pointed_message() == Some((key.message, key.copy));
+            let is_pointed = s.view.selection.pointed_message() == Some((key.message, key.copy));
             render_message(message, picture, tab_stop == Some(key), is_pointed)
         };
         let card = |(index, card): (usize, &DrawnCard)| {
@@ -270,9 +270,9 @@ impl SystemView {
 
 /// The open run or, with `is_compared`, the one that it is compared with.
 fn shown_run(s: &Session, is_compared: bool) -> (ViewSource<'_>, &Frame) {
-    match s.comparison() {
+    match s.document.comparison() {
         Some(other) if is_compared => {
-            let clocks = s.detail.clock_labels();
+            let clocks = s.view.detail.clock_labels();
             let source = ViewSource::new(&other.run, &other.index, clocks, [None; 2]);
             (source, &other.frame)
         }
@@ -289,9 +289,9 @@ pub(crate) fn point_at_message(
     let s = model.get();
     let message =
         message.filter(|&(id, _)| s.frame().in_flight.iter().any(|flight| flight.carries(id)));
-    if s.selection.pointed_message() != message {
+    if s.view.selection.pointed_message() != message {
         drop(s);
-        on_command.emit(SessionCommand::HoverMessage(message).into());
+        on_command.emit(ViewCommand::HoverMessage(message).into());
     }
 }
 

@@ -10,8 +10,7 @@ use crate::page::Page;
 use crate::page::command::{Command, MenuRequest, MenuTarget, disabled_reason};
 use crate::session::{DrawCommand, DrawnArrow, Session, requests};
 use lightcone_engine::story::is_drawing;
-use lightcone_protocol::LaneRequest;
-use lightcone_protocol::SituationSetup;
+use lightcone_protocol::{LaneRequest, SituationSetup};
 use lightcone_spec::LinkChange;
 use lightcone_split::split_point;
 use lightcone_trace::{Action, NodeId};
@@ -24,7 +23,7 @@ pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
     }
 
     // The action may create a branch, and may pause a live run to go back in time.
-    let previous_branch = page.store.read().tree().current().id;
+    let previous_branch = page.store.read().document.tree().current().id;
     let was_live = page.store.read().stays_live();
     page.store.change(action);
     if was_live {
@@ -37,16 +36,16 @@ pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
     }
 
     // Either the script or the simulator can refuse an action.
-    let refusal = match page.store.change(|s| s.script.take_problem()) {
+    let refusal = match page.store.change(|s| s.document.script.take_problem()) {
         Some(problem) => Some(to_sentence(&problem)),
-        None => page.store.read().refusal(),
+        None => page.store.read().document.refusal(),
     };
     if let Some(refusal) = refusal {
         return page.notices.error(refusal);
     }
 
     let effect = page.store.change(Session::play_consequences);
-    if page.store.read().playback.is_live() {
+    if page.store.read().player.playback.is_live() {
         page.throttle.defer_render();
     }
     // The panels render for this command, so the next frame only has to paint.
@@ -71,7 +70,7 @@ pub(crate) fn perform_action(page: &mut Page, action: Action) {
 fn perform_in_order(page: &mut Page, action: Action) {
     perform(page, |s| {
         if matches!(action, Action::Request(_)) {
-            s.finish_earlier_requests();
+            s.viewer().finish_earlier_requests();
         }
         s.apply_action(action.clone());
     });
@@ -127,7 +126,7 @@ pub(crate) fn set_network(page: &mut Page, change: LinkChange, name: &str) {
 }
 
 pub(crate) fn replay_with_network(page: &mut Page, change: LinkChange, name: &str) {
-    let previous_branch = page.store.read().tree().current().id;
+    let previous_branch = page.store.read().document.tree().current().id;
     page.store.change(|s| s.replay_with_network(change, name));
     page.throttle.restart_clock();
     let effect = format!("The run plays again with {name}.");
@@ -148,14 +147,14 @@ pub(crate) fn request_from_arrow(
     }
 
     // Move the cursor to the arrow's start, and back if the sender cannot take a request there.
-    let previous_us = page.store.read().playback.view_us();
+    let previous_us = page.store.read().player.playback.view_us();
     if let Some(at_us) = at_us {
-        page.store.change(|s| s.go_to_action_time(at_us));
+        page.store.view(|s| s.go_to_action_time(at_us));
     }
     let refusal = request_refusal(&page.store.read(), from);
     if let Some(refusal) = refusal {
         if at_us.is_some() {
-            page.store.change(|s| s.go_to_action_time(previous_us));
+            page.store.view(|s| s.go_to_action_time(previous_us));
         }
         page.notices.error(refusal);
         return None;
@@ -182,10 +181,10 @@ pub(crate) fn request_from_arrow(
 
 /// Explains why a process cannot take a request at the cursor. `None` if it can.
 fn request_refusal(s: &Session, node: NodeId) -> Option<String> {
-    let reason = disabled_reason(s.process_status(usize::from(node)), "request")?;
+    let reason = disabled_reason(s.document.process_status(usize::from(node)), "request")?;
     Some(format!(
         "{} cannot take a request at that time. {reason}",
-        s.process_name(node)
+        s.document.process_name(node)
     ))
 }
 
@@ -193,8 +192,8 @@ fn request_refusal(s: &Session, node: NodeId) -> Option<String> {
 fn no_request_text(s: &Session, from: NodeId, to: NodeId) -> String {
     let text = format!(
         "No request makes {} send a message to {} right now",
-        s.process_name(from),
-        s.process_name(to)
+        s.document.process_name(from),
+        s.document.process_name(to)
     );
     let recipient = requests::options_for_node(s, from)
         .first()
@@ -203,7 +202,7 @@ fn no_request_text(s: &Session, from: NodeId, to: NodeId) -> String {
         Some(other) if other != to => {
             format!(
                 "{text}: it would contact {} instead.",
-                s.process_name(other)
+                s.document.process_name(other)
             )
         }
         _ => format!("{text}."),

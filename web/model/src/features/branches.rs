@@ -58,7 +58,7 @@ fn apply(page: &mut Page, command: BranchCommand) -> Result<(), InputError> {
         Redo => move_in_undo_history(page, Session::redo, "Redone"),
         Enter(id) => store.change(|s| s.enter_branch(id)),
         EnterAdjacent { below } => store.change(|s| {
-            if let Some(id) = s.tree().neighbour(below) {
+            if let Some(id) = s.document.tree().neighbour(below) {
                 s.enter_branch(id);
             }
         }),
@@ -74,7 +74,7 @@ fn apply(page: &mut Page, command: BranchCommand) -> Result<(), InputError> {
         BranchCommand::CompareWithNew(target) => {
             store.change(|s| s.compare_with_new_branch(target))?
         }
-        BranchCommand::GoToFirstDifference => store.change(Session::go_to_first_difference),
+        BranchCommand::GoToFirstDifference => store.view(|s| s.go_to_first_difference()),
     }
     Ok(())
 }
@@ -92,8 +92,8 @@ fn move_in_undo_history(
 }
 
 fn toggle_comparison_with_original(page: &mut Page) {
-    let original = page.store.read().parent_or_newest_child();
-    if page.store.read().comparison().is_some() {
+    let original = page.store.read().document.parent_or_newest_child();
+    if page.store.read().document.comparison().is_some() {
         page.store.change(|s| s.compare_with(None));
     } else if original.is_some() {
         page.store.change(|s| s.open_comparison(original));
@@ -109,9 +109,9 @@ fn toggle_comparison_with_original(page: &mut Page) {
 pub(crate) fn announce_new_branch(page: &mut Page, previous_branch: u32, effect: Option<String>) {
     let text = {
         let s = page.store.read();
-        let branch = s.tree().current();
+        let branch = s.document.tree().current();
         let old = if branch.id != previous_branch {
-            branch.parent.and_then(|p| s.tree().find(p))
+            branch.parent.and_then(|p| s.document.tree().find(p))
         } else {
             None
         };
@@ -129,7 +129,13 @@ pub(crate) fn announce_new_branch(page: &mut Page, previous_branch: u32, effect:
 
 /// Adds a button to the notice that compares with the original run.
 pub(crate) fn offer_comparison_with_original(page: &mut Page) {
-    if page.store.read().parent_or_newest_child().is_some() {
+    if page
+        .store
+        .read()
+        .document
+        .parent_or_newest_child()
+        .is_some()
+    {
         page.notices.add_button((
             "Show both",
             Command::Branch(BranchCommand::ToggleCompareWithOriginal),
@@ -159,7 +165,7 @@ pub(crate) fn paint_compared_run(
     scene: &mut Scene,
     view: &DiagramView,
 ) {
-    let Some(compare) = session.comparison() else {
+    let Some(compare) = session.document.comparison() else {
         return;
     };
     mark_comparison(compare, 0, session.run(), session.index(), scene, view);
@@ -177,7 +183,7 @@ pub(crate) fn paint_compared_run(
     };
     // These are ids in the current run.
     (lower_view.evidence, lower_view.ringed, lower_view.hits) = Default::default();
-    let now_us = session.playback.view_us();
+    let now_us = session.player.playback.view_us();
     if view.axis == Axis::Story {
         // The runs' axes differ, so align their cursors.
         let now =

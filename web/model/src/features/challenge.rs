@@ -257,6 +257,7 @@ impl ChallengeState {
         let Some(active) = self.active.as_mut().filter(|active| {
             active.is_reverse
                 && session
+                    .document
                     .tree()
                     .original_scenario
                     .equals_ignoring_title(&active.start_scenario)
@@ -347,7 +348,7 @@ impl ChallengeState {
             && !active.is_reverse
             && session.run().is_violated()
             && !session.run().scenario().acts.is_empty()
-            && session.tree().original_scenario.equals_ignoring_title(&active.start_scenario)
+            && session.document.tree().original_scenario.equals_ignoring_title(&active.start_scenario)
             // The user must not have changed any switch.
             && session.run().scenario().setup.broken == active.start_scenario.setup.broken
     }
@@ -384,5 +385,10 @@ fn action_labels(labs: Labs, scenario: Scenario) -> Vec<String> {
         Some(us) => format!("{}: {}", format_ms(us), row.label),
         None => row.label,
     };
-    session.action_rows().into_iter().map(row).collect()
+    session
+        .document
+        .action_rows()
+        .into_iter()
+        .map(row)
+        .collect()
 }

@@ -122,7 +122,7 @@ pub fn build(id: ExerciseId, s: &Session) -> Result<Exercise, String> {
         edition,
     };
     if uses_open_run {
-        Exercise::of(&simulate_prefix(s.scenario()), params)
+        Exercise::of(&simulate_prefix(s.document.scenario()), params)
     } else {
         Exercise::random(s.lab(), params)
     }

@@ -89,7 +89,7 @@ impl ExperimentScreen {
 pub(crate) fn handle(page: &mut Page, command: ExperimentCommand) {
     match (command, page.experiment.current.clone()) {
         (ExperimentCommand::Open(text), current) => {
-            let scenario = page.store.read().scenario();
+            let scenario = page.store.read().document.scenario();
             let resumed = current.filter(|(experiment, _)| experiment.base().lab == scenario.lab);
             let text = text.or(resumed.map(|_| page.experiment.text.clone()));
             page.add_history_entry();
@@ -155,7 +155,7 @@ fn show(page: &mut Page, source: String) {
         _ => {}
     }
     let text = text.to_string();
-    page.store.change(|s| s.playback.pause());
+    page.store.change(|s| s.player.playback.pause());
     page.experiment.is_open = true;
     page.on_start_screen = false;
     page.experiment.saved = page.work.items(Some(Kind::Experiment));
@@ -167,7 +167,7 @@ fn show(page: &mut Page, source: String) {
     if page.experiment.futility.is_none() {
         start(page);
     }
-    if page.store.read().program().is_none() {
+    if page.store.read().document.program().is_none() {
         warn_about_missing_program(page);
     }
 }
@@ -204,9 +204,9 @@ fn warn_about_missing_program(page: &mut Page) {
 /// The open run, if the text is about its program.
 fn attached_run(page: &Page, text: &str) -> Option<Scenario> {
     let session = page.store.read();
-    let is_attached = session.program().is_some()
+    let is_attached = session.document.program().is_some()
         && lab_id(text).is_some_and(|id| id == session.lab().spec().id || is_program_file(id));
-    is_attached.then(|| session.scenario())
+    is_attached.then(|| session.document.scenario())
 }
 
 /// All that is needed to open the experiment again.
@@ -245,7 +245,7 @@ fn edit(page: &mut Page, text: String) {
 
 fn set_text(page: &mut Page, text: String) {
     let labs = page.labs();
-    let open = page.store.read().scenario();
+    let open = page.store.read().document.scenario();
     let screen = &mut page.experiment;
     let parsed = Experiment::parse(labs, &text, Some(&open));
     screen.stop();

@@ -255,7 +255,7 @@ impl Explorer {
     pub fn is_out_of_date(&self, session: &Session) -> bool {
         self.lab
             .and_then(|lab| lab.program)
-            .zip(session.program())
+            .zip(session.document.program())
             .is_some_and(|(old, new)| old != new)
     }
 

@@ -91,7 +91,11 @@ impl ExportRange {
 
 /// The steps that a figure numbers. An author can keep some out of it.
 pub fn figure_steps(s: &Session) -> impl Iterator<Item = &StoryStep> {
-    s.story.steps().iter().filter(|step| step.event.step.figure)
+    s.view
+        .story
+        .steps()
+        .iter()
+        .filter(|step| step.event.step.figure)
 }
 
 /// The number that a figure gives to the last step that the cursor has reached. It is 1 if the
@@ -341,9 +345,10 @@ impl ExportedRun {
                 run.extend(s.run().now_us());
                 Some(run)
             }
-            ExportRange::WholeRun | ExportRange::CausalPast => {
-                s.is_in_the_past().then(|| run_at_latest_record(s.run()))
-            }
+            ExportRange::WholeRun | ExportRange::CausalPast => s
+                .document
+                .is_in_the_past()
+                .then(|| run_at_latest_record(s.run())),
         };
         let exported_run = run.as_ref().unwrap_or(s.run());
         let index = if range == ExportRange::CausalPast {
@@ -437,7 +442,7 @@ impl ExportPicture {
                 let channel = Channel::Attachment {
                     keeps_notes: options.speaker_notes,
                 };
-                Some(match outgoing(&s.scenario(), channel) {
+                Some(match outgoing(&s.document.scenario(), channel) {
                     Some(public) => attach_to_svg(picture, Some(&public.scenario.to_json())),
                     None => detach_from_svg(picture),
                 })
@@ -483,7 +488,7 @@ pub fn speaker_notes_status(s: &Session, options: &ExportOptions) -> Option<&'st
 const WINDOW_FRACTION_MIN: f64 = 0.3;
 
 fn selected_records(s: &Session) -> Vec<RecordId> {
-    s.selection.selected().into_iter().flatten().collect()
+    s.view.selection.selected().into_iter().flatten().collect()
 }
 
 /// The range to show, in axis units; `None` if the included records determine it.
@@ -495,9 +500,15 @@ fn exported_axis_range(
 ) -> Option<(f64, f64)> {
     let (from_us, to_us) = options.range_us;
     match options.range {
-        ExportRange::Visible => Some(s.viewport.window()),
+        ExportRange::Visible => Some(s.view.viewport.window()),
         ExportRange::WholeRun => Some((0.0, s.end_units())),
-        ExportRange::TimeRange => Some(axis_range(run, index, s.viewport.axis(), from_us, to_us)),
+        ExportRange::TimeRange => Some(axis_range(
+            run,
+            index,
+            s.view.viewport.axis(),
+            from_us,
+            to_us,
+        )),
         ExportRange::CausalPast
         | ExportRange::Highlights
         | ExportRange::CurrentStep
@@ -551,7 +562,7 @@ fn fitted_view(
     // overview only if the screen shows one, and a causal past never is.
     let level = if is_story {
         s.effective_detail()
-    } else if s.viewport.is_overview() && !is_causal_past {
+    } else if s.view.viewport.is_overview() && !is_causal_past {
         DetailLevel::Overview
     } else {
         DetailLevel::Summary
@@ -589,7 +600,7 @@ pub(crate) fn visible_view(s: &Session, (width, height): (f32, f32)) -> DiagramV
         // The caption counts its steps from the first.
         view.excerpt.events = s.known_steps();
     }
-    view.focus = match s.selection.selected() {
+    view.focus = match s.view.selection.selected() {
         [only, None] => only,
         [_, Some(_)] => None,
     };
@@ -598,7 +609,7 @@ pub(crate) fn visible_view(s: &Session, (width, height): (f32, f32)) -> DiagramV
     // If nothing after the cursor is known, the rest of the window is empty, so crop it. An axis
     // with a scale is fitted to the run and has no such empty part.
     let is_axis_fitted = view.scale.is_some();
-    if !s.is_in_the_past() && !is_axis_fitted && (view.from..view.to).contains(&now) {
+    if !s.document.is_in_the_past() && !is_axis_fitted && (view.from..view.to).contains(&now) {
         let span = view.to - view.from;
         // Leave room for the mark at the cursor.
         let after_cursor = now + span * MARGIN_FRACTION;
@@ -618,6 +629,7 @@ pub fn select_records(s: &Session, options: &ExportOptions) -> RecordSelection {
     let records = match options.range {
         ExportRange::Visible => {
             selection.hidden = s
+                .view
                 .detail
                 .hidden_kinds()
                 .iter()
@@ -626,7 +638,7 @@ pub fn select_records(s: &Session, options: &ExportOptions) -> RecordSelection {
             s.visible_records()
         }
         ExportRange::Highlights => {
-            let view = figure_view(run, index, s.viewport.axis(), FigurePreset::Page, None);
+            let view = figure_view(run, index, s.view.viewport.axis(), FigurePreset::Page, None);
             let (first, end) = visible_records(trace, index, &view);
             first..end
         }
@@ -652,7 +664,7 @@ pub fn select_records(s: &Session, options: &ExportOptions) -> RecordSelection {
 
 /// Whether a text export has only what the diagram shows, and not all of [`select_records`].
 pub fn is_summarised(s: &Session, options: &ExportOptions) -> bool {
-    options.format.is_sequence_diagram() && s.detail.is_summary()
+    options.format.is_sequence_diagram() && s.view.detail.is_summary()
 }
 
 /// The text of a format that lists records.
@@ -691,9 +703,9 @@ pub fn records_text(s: &Session, options: &ExportOptions) -> String {
 /// The shortest URL fragment: the name of an unchanged built-in scenario, or else the whole run.
 pub fn short_link(s: &Session, channel: Channel) -> Option<String> {
     let lab = s.lab().spec().id;
-    let mut current = s.scenario();
-    if let Some(builtin) = s.builtin()
-        && s.program().is_none()
+    let mut current = s.document.scenario();
+    if let Some(builtin) = s.document.builtin()
+        && s.document.program().is_none()
         && let Ok(original) = s.labs().parse(&builtin.json())
     {
         // Playing past the end does not count as a change.
@@ -702,7 +714,9 @@ pub fn short_link(s: &Session, channel: Channel) -> Option<String> {
             return Some(format!("lab={lab}&scenario={}", builtin.id));
         }
     }
-    let json = outgoing(&s.scenario(), channel)?.scenario.to_json_line();
+    let json = outgoing(&s.document.scenario(), channel)?
+        .scenario
+        .to_json_line();
     Some(share_link::write_fragment(lab, &json, &[]))
 }
 

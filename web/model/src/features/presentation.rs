@@ -20,7 +20,7 @@ use crate::features::guide::{
 use crate::page::command::Command;
 use crate::page::platform::Region;
 use crate::page::{KeyPress, Page, PageMode};
-use crate::session::SessionCommand;
+use crate::session::LiveCommand;
 use lightcone_split::split_point;
 use std::cell::RefCell;
 use talk::Stops;
@@ -48,10 +48,10 @@ pub(crate) fn start(page: &mut Page) {
     page.notices.dismiss();
     page.guide.skip_animation(&page.store);
     page.store.change(|s| {
-        if !s.playback.is_live() {
-            s.playback.pause();
+        if !s.player.playback.is_live() {
+            s.player.playback.pause();
         }
-        s.selection.select(None);
+        s.view.selection.select(None);
         s.set_presented(true);
     });
     page.platform.focus_after_render(Region::PresentationText);
@@ -84,7 +84,7 @@ pub(crate) fn command_for_key(page: &Page, press: &KeyPress) -> Option<Command> 
         // A form field needs the remaining keys itself, except a check box that was clicked.
         _ if press.target.is_form_field && !press.target.is_clicked_check_box => None,
         " " | "Enter" if press.target.is_keyboard_focused_button => None,
-        " " | "k" if is_paused_live_run(page) => Some(SessionCommand::KeepRunning.into()),
+        " " | "k" if is_paused_live_run(page) => Some(LiveCommand::KeepRunning.into()),
         " " | "ArrowRight" | "Enter" => slide(SlideTarget::Next),
         "ArrowLeft" => slide(SlideTarget::Previous),
         "Home" => slide(SlideTarget::First),
@@ -97,7 +97,7 @@ pub(crate) fn command_for_key(page: &Page, press: &KeyPress) -> Option<Command> 
 
 fn is_paused_live_run(page: &Page) -> bool {
     let s = page.store.read();
-    s.has_been_live() && s.stands_still()
+    s.player.has_been_live() && s.stands_still()
 }
 
 /// Whether the page's own shortcut for a key does not apply.
@@ -113,8 +113,8 @@ pub(crate) fn go_to_slide(page: &mut Page, slide: SlideTarget) -> Result<(), Str
         page.guide.clear_animation_goal();
     }
     let was_animating = page.guide.skip_animation(&page.store);
-    let was_playing = page.store.read().playback.is_playing();
-    page.store.change(|s| s.playback.pause());
+    let was_playing = page.store.read().player.playback.is_playing();
+    page.store.change(|s| s.player.playback.pause());
     page.presentation.has_begun = true;
     page.notices.dismiss();
 

@@ -28,13 +28,20 @@ impl Page {
             return imported::paint(self, kind);
         }
         history_check::paint_tool(self);
-        if self.store.read().playback.long_seek_target_us().is_some() {
+        if self
+            .store
+            .read()
+            .player
+            .playback
+            .long_seek_target_us()
+            .is_some()
+        {
             return self.on_long_seek_frame(ms);
         }
 
         // Move the cursor.
-        let was_playing = self.store.read().playback.is_playing();
-        let was_live = self.store.read().playback.is_live();
+        let was_playing = self.store.read().player.playback.is_playing();
+        let was_live = self.store.read().player.playback.is_live();
         let is_moving = was_playing && !self.is_live_run_suspended();
         let seconds = self.throttle.take_elapsed_seconds(ms, is_moving);
         if is_moving {
@@ -62,7 +69,7 @@ impl Page {
 
         // Request another frame only if it has something to do. The time that a live run spends
         // waiting for the user must not count as playback time.
-        let still_playing = self.store.read().playback.is_playing();
+        let still_playing = self.store.read().player.playback.is_playing();
         if awaits_action {
             self.throttle.restart_clock();
         }
@@ -115,10 +122,10 @@ impl Page {
     }
 
     fn advance_playback(&mut self, seconds: f64) {
-        let before = self.store.read().scenario_cache_key();
+        let before = self.store.read().document.scenario_cache_key();
         self.store.change(|s| s.tick(seconds));
         // A generated request has to be saved like one of the user's.
-        if self.store.read().scenario_cache_key() != before {
+        if self.store.read().document.scenario_cache_key() != before {
             // But those of a live link do not make it the user's work.
             if self.is_only_viewed() {
                 self.store.change(mark_as_viewed);
@@ -129,7 +136,7 @@ impl Page {
 
     /// Whether a live run waits, because the user is choosing something or cannot see it.
     pub(super) fn is_live_run_suspended(&self) -> bool {
-        if !self.store.read().playback.is_live() {
+        if !self.store.read().player.playback.is_live() {
             return false;
         }
         let is_choosing = self.dialogs.context_menu.is_some()
@@ -146,12 +153,13 @@ impl Page {
         let is_searching = self
             .store
             .read()
+            .view
             .search
             .as_ref()
             .is_some_and(|f| f.is_searching());
         if is_searching {
             self.store
-                .change(|s| s.continue_search(|| self.platform.now_ms() >= deadline_ms));
+                .view(|s| s.continue_search(|| self.platform.now_ms() >= deadline_ms));
         }
         is_searching
     }
@@ -171,7 +179,9 @@ impl Page {
                 .into_iter()
                 .find(|violation| Some(violation.id) == current_event)
         };
-        let first_effect = self.store.change(|s| s.playback.take_effect_description());
+        let first_effect = self
+            .store
+            .change(|s| s.player.playback.take_effect_description());
 
         if let Some(violation) = violation {
             self.announce_violation(violation.rule, &violation.explain);
@@ -220,26 +230,26 @@ impl Page {
 
         // Bring the session up to date. Test before each change, because every change gives the
         // store a new version, and the panels then render again.
-        if self.store.read().comparison().is_some() {
+        if self.store.read().document.comparison().is_some() {
             self.store.change(Session::sync_compared_cursor);
         }
         let length = self.diagram_length();
-        if self.store.read().viewport.has_length_changed(length) {
-            self.store.change(|s| s.set_diagram_length(length));
+        if self.store.read().view.viewport.has_length_changed(length) {
+            self.store.view(|s| s.set_diagram_length(length));
         }
         let has_guide = self.guide.player.is_some();
-        if self.store.read().overview.has_guide() != has_guide {
-            self.store.change(|s| s.overview.set_has_guide(has_guide));
+        if self.store.read().player.has_guide() != has_guide {
+            self.store.change(|s| s.player.set_has_guide(has_guide));
         }
         let is_reframed = self.store.read().needs_framing();
         if is_reframed {
-            self.store.change(Session::update_framing);
+            self.store.view(|s| s.update_framing());
         }
         let Some((width, height)) = size else {
             return is_reframed;
         };
 
-        if !self.store.read().playback.is_playing() {
+        if !self.store.read().player.playback.is_playing() {
             self.canvases.invalidate_diagram();
         }
 
@@ -249,9 +259,10 @@ impl Page {
         if has_guide {
             view.excerpt.events.clear();
         }
-        let question = &session.question;
+        let question = &session.view.question;
         let mut scene = question.lay_out(session.run(), session.index(), &view, session.frame());
         session
+            .view
             .selection
             .light_up_message(session.frame(), &mut scene);
         branches::paint_compared_run(self, session, &mut scene, &view);
@@ -267,7 +278,7 @@ impl Page {
     /// Continues rebuilding the run after a display-only field has changed.
     fn continue_rebuild(&mut self) -> bool {
         let deadline_ms = self.platform.now_ms() + SLICE_MS;
-        if !self.store.read().is_rebuilding() {
+        if !self.store.read().document.is_rebuilding() {
             return false;
         }
         self.store
@@ -279,14 +290,14 @@ impl Page {
         let deadline_ms = self.platform.now_ms() + SLICE_MS;
         let seek = self
             .store
-            .change(|s| s.continue_long_seek(|| self.platform.now_ms() >= deadline_ms));
+            .view(|s| s.continue_long_seek(|| self.platform.now_ms() >= deadline_ms));
         self.platform.request_frame();
 
         match seek {
             SeekProgress::InProgress if !self.throttle.is_render_due(ms, REPAINT_INTERVAL_MS) => {
                 return false;
             }
-            SeekProgress::InProgress => self.store.change(Session::show_long_seek_progress),
+            SeekProgress::InProgress => self.store.view(|s| s.show_long_seek_progress()),
             SeekProgress::Arrived => self.schedule_url_write(),
             SeekProgress::RecordLimitReached => {
                 let records = with_thousands(u64::from(RECORDS_MAX));

@@ -14,7 +14,7 @@ use crate::features::start::WorkCommand;
 use crate::features::{
     branches, challenge, documents, explore, guide, history_check, imported, log_viewer, program,
 };
-use crate::session::{self, DrawnArrow, NameTarget, SessionCommand, ViewCommand};
+use crate::session::{self, DrawnArrow, LiveCommand, NameTarget, PlayerCommand, ViewCommand};
 use lightcone_engine::Run;
 use lightcone_protocol::LaneRequest;
 use lightcone_spec::{LabSpec, LabSummary, LinkChange};
@@ -30,7 +30,8 @@ pub enum RunDialog {
 /// A request from the user.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Command {
-    Session(SessionCommand),
+    Player(PlayerCommand),
+    Live(LiveCommand),
     Layout(LayoutCommand),
     View(ViewCommand),
     /// Places a cut at the pointer, or removes the cut.
@@ -148,7 +149,8 @@ impl_from!(
     Work(WorkCommand),
     Screen(ScreenCommand),
     Script(ScriptCommand),
-    Session(SessionCommand),
+    Player(PlayerCommand),
+    Live(LiveCommand),
     View(ViewCommand)
 );
 

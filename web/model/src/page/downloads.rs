@@ -32,7 +32,12 @@ impl Downloads {
 impl Page {
     /// Downloads the next thing that is missing, in the background. Call it after the first render.
     pub fn download_remaining_parts(&self) {
-        let interpreter = self.store.read().program().map(|_| Part::Interpreter);
+        let interpreter = self
+            .store
+            .read()
+            .document
+            .program()
+            .map(|_| Part::Interpreter);
         match [Part::DETAILS]
             .into_iter()
             .chain(interpreter)
@@ -70,7 +75,7 @@ impl Page {
         };
         if matches!(&message, Message::Command(command) if command.policy().part.is_none()) {
             // It must happen at the time that the user has chosen.
-            self.store.change(|s| s.playback.pause());
+            self.store.change(|s| s.player.playback.pause());
         }
         // The run may be replaced during the download.
         let message = match message {

@@ -88,13 +88,13 @@ impl FrameThrottle {
     /// Whether something has happened that the panels do not show, at a pace at which one would
     /// notice.
     pub(crate) fn has_news_to_watch(&self, s: &Session) -> bool {
-        s.playback.is_watchable() && s.latest_news() != self.rendered_news
+        s.player.playback.is_watchable() && s.document.latest_news() != self.rendered_news
     }
 
     /// Returns whether to render the panels in this frame of playback. If so, remembers the news
     /// that they show.
     pub(crate) fn take_playback_render(&mut self, ms: f64, s: &Session) -> bool {
-        let news = s.latest_news();
+        let news = s.document.latest_news();
         let is_idle = s.is_growing() && news == self.rendered_news;
         let interval_ms = if is_idle {
             IDLE_RENDER_INTERVAL_MS

@@ -9,7 +9,7 @@ use crate::features::branches::{self, BranchCommand};
 use crate::features::imported::{self, ImportedFile};
 use crate::features::presentation;
 use crate::features::script::ScriptCommand;
-use crate::session::{SessionCommand, ViewCommand};
+use crate::session::{LiveCommand, PlayerCommand, ViewCommand};
 
 /// A key press that no element has handled.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -85,7 +85,7 @@ impl Page {
     fn escape(&self) -> Command {
         let was_dragging = self.canvases.scene.cancel_drag();
         if was_dragging {
-            return Command::Session(SessionCommand::Hover(None));
+            return Command::View(ViewCommand::Hover(None));
         }
         if let Some(close) = self.dialogs.close_popup_command() {
             return close;
@@ -95,10 +95,10 @@ impl Page {
         }
 
         let s = self.store.read();
-        if s.comparison().is_some() && s.selection.selected()[0].is_none() {
+        if s.document.comparison().is_some() && s.view.selection.selected()[0].is_none() {
             Command::Branch(BranchCommand::Compare(None))
         } else {
-            Command::Session(SessionCommand::Select(None))
+            Command::View(ViewCommand::Select(None))
         }
     }
 
@@ -162,7 +162,7 @@ impl Page {
                 if !press.target.is_keyboard_focused_button
                     && self.store.read().can_keep_running() =>
             {
-                SessionCommand::KeepRunning.into()
+                LiveCommand::KeepRunning.into()
             }
             "Delete" | "Backspace" => Command::Draw(self.store.read().delete_selected_command()?),
             "r" => Command::View(ViewCommand::ToggleRoutine),
@@ -170,9 +170,7 @@ impl Page {
             "/" => Command::Screen(ScreenCommand::Search { open: true }),
             "`" | ":" => Command::Script(ScriptCommand::Show { open: true }),
             _ => {
-                return session_shortcut(press)
-                    .map(Command::Session)
-                    .or_else(|| self.screen_shortcut(key));
+                return session_shortcut(press).or_else(|| self.screen_shortcut(key));
             }
         })
     }
@@ -192,30 +190,33 @@ impl Page {
 }
 
 /// The shortcuts for playback, zoom and selection.
-fn session_shortcut(press: &KeyPress) -> Option<SessionCommand> {
+fn session_shortcut(press: &KeyPress) -> Option<Command> {
     let key = press.key.as_str();
     Some(match key {
-        " " | "k" if !press.target.is_keyboard_focused_button => SessionCommand::TogglePlay,
-        "," | "." => SessionCommand::Step {
+        " " | "k" if !press.target.is_keyboard_focused_button => PlayerCommand::TogglePlay.into(),
+        "," | "." => PlayerCommand::Step {
             forward: key == ".",
-        },
-        "ArrowLeft" if press.shift => SessionCommand::Pan(-0.1),
-        "ArrowRight" if press.shift => SessionCommand::Pan(0.1),
-        "ArrowLeft" => SessionCommand::Skip(-0.02),
-        "ArrowRight" => SessionCommand::Skip(0.02),
-        "PageUp" | "PageDown" => SessionCommand::SeekStep {
+        }
+        .into(),
+        "ArrowLeft" if press.shift => ViewCommand::Pan(-0.1).into(),
+        "ArrowRight" if press.shift => ViewCommand::Pan(0.1).into(),
+        "ArrowLeft" => PlayerCommand::Skip(-0.02).into(),
+        "ArrowRight" => PlayerCommand::Skip(0.02).into(),
+        "PageUp" | "PageDown" => PlayerCommand::SeekStep {
             forward: key == "PageDown",
-        },
-        "Home" | "End" => SessionCommand::SeekEdge { end: key == "End" },
-        "+" | "=" => SessionCommand::ZoomAtCursor(0.8),
-        "-" => SessionCommand::ZoomAtCursor(1.25),
-        "0" => SessionCommand::Fit,
-        "f" => SessionCommand::FollowCursor,
-        "<" | ">" => SessionCommand::Speed { faster: key == ">" },
-        "n" | "N" | "p" | "P" => SessionCommand::SelectNext {
+        }
+        .into(),
+        "Home" | "End" => PlayerCommand::SeekEdge { end: key == "End" }.into(),
+        "+" | "=" => ViewCommand::ZoomAtCursor(0.8).into(),
+        "-" => ViewCommand::ZoomAtCursor(1.25).into(),
+        "0" => ViewCommand::Fit.into(),
+        "f" => ViewCommand::FollowCursor.into(),
+        "<" | ">" => PlayerCommand::Speed { faster: key == ">" }.into(),
+        "n" | "N" | "p" | "P" => ViewCommand::SelectNext {
             forward: key.eq_ignore_ascii_case("n"),
             extend: press.shift,
-        },
+        }
+        .into(),
         _ => return None,
     })
 }

@@ -8,7 +8,6 @@ use super::{KeyPress, Page, PageMode, RunIdentity, WorkerRole};
 use crate::features::open_files::message_for_paste;
 use crate::features::program::ProgramCommand;
 use crate::features::{guide, script};
-use crate::session::Session;
 use lightcone_guides::glossary::Glossary;
 use std::rc::Rc;
 
@@ -108,19 +107,22 @@ impl Page {
 
         match message {
             Message::Frame(ms) => {
-                let records = self.store.read().record_ids_cache_key();
+                let records = self.store.read().document.record_ids_cache_key();
                 let is_render_due = self.on_animation_frame(ms) | self.canvases.take_resized();
                 if let Some(is_due) = self.throttle.take_deferred_render() {
                     self.platform.request_frame();
                     return is_due;
                 }
                 // A frame can finish a rebuild. The controls then need the new run's identity.
-                return is_render_due || records != self.store.read().record_ids_cache_key();
+                return is_render_due
+                    || records != self.store.read().document.record_ids_cache_key();
             }
             Message::HiddenTabTick => {
                 if self.is_live_run_suspended() {
                     self.throttle.restart_clock();
-                } else if self.platform.is_tab_hidden() && self.store.read().playback.is_playing() {
+                } else if self.platform.is_tab_hidden()
+                    && self.store.read().player.playback.is_playing()
+                {
                     return self.on_animation_frame(self.platform.now_ms());
                 }
                 return false;
@@ -134,8 +136,8 @@ impl Page {
                 let width = self.diagram_length();
                 // The panes measure themselves when the store changes.
                 self.store.change(|s| {
-                    if s.viewport.has_length_changed(width) {
-                        s.set_diagram_length(width);
+                    if s.view.viewport.has_length_changed(width) {
+                        s.viewer().set_diagram_length(width);
                     }
                 });
             }
@@ -224,7 +226,7 @@ impl Page {
         // Update the framing now and not in the next frame, because the list of steps is rendered
         // before the diagram is painted.
         if self.store.read().needs_framing() {
-            self.store.change(Session::update_framing);
+            self.store.view(|s| s.update_framing());
         }
 
         self.platform.request_frame();
@@ -235,7 +237,7 @@ impl Page {
     pub fn after_render(&mut self) {
         self.focus_new_step_after_render();
         let arrangement = DiagramSizeKey {
-            is_comparing: self.store.read().comparison().is_some(),
+            is_comparing: self.store.read().document.comparison().is_some(),
             diagram_only: self.diagram_only,
             imported: self.imported_kind(),
             is_presenting: self.mode == PageMode::Presentation,
@@ -243,7 +245,7 @@ impl Page {
         if self.canvases.after_render(arrangement) {
             // The diagrams were resized.
             let width = self.diagram_length();
-            self.store.change(|s| s.set_diagram_length(width));
+            self.store.view(|s| s.set_diagram_length(width));
             self.platform.request_frame();
         }
     }

@@ -23,9 +23,10 @@ impl Page {
     /// Replaces the session. `undo_label` labels the undo step.
     pub(crate) fn replace_session(&mut self, mut session: Session, undo_label: String) {
         session
+            .view
             .lane_settings
-            .set_orientation(self.store.read().lane_settings.orientation());
-        session.set_diagram_length(self.diagram_length());
+            .set_orientation(self.store.read().view.lane_settings.orientation());
+        session.viewer().set_diagram_length(self.diagram_length());
         self.guide.clear_animation_goal();
         // The dialog would take the previous run for the open one.
         self.documents.report_open = false;
@@ -36,7 +37,7 @@ impl Page {
             self.screen.forget_views();
         }
         if self.mode == PageMode::Presentation {
-            session.wait_at_start();
+            session.viewer().wait_at_start();
         }
         let before = self.store.read().lab().spec().id;
         let lab = session.lab().spec().id;
@@ -44,13 +45,17 @@ impl Page {
             self.layout = load_saved_layout(self.platform.storage(), lab);
             self.screen.collapse_sections();
         }
-        let files = |s: &Session| s.program().map(|program| (program.source, program.tests));
+        let files = |s: &Session| {
+            s.document
+                .program()
+                .map(|program| (program.source, program.tests))
+        };
         if files(&session) != files(&self.store.read()) {
             program::set_code_choice(self, None);
         }
-        let is_other_run =
-            session.tree().original_scenario != self.store.read().tree().original_scenario;
-        let has_script = session.has_script();
+        let is_other_run = session.document.tree().original_scenario
+            != self.store.read().document.tree().original_scenario;
+        let has_script = session.document.has_script();
         self.store.change(|s| s.replace(session, undo_label));
         self.uncover_diagram();
         if is_other_run {
@@ -110,8 +115,8 @@ impl Page {
         self.notices.dismiss();
         program::before_opening(self, next.lab());
         let undo_label = format!("open {}", next.title());
-        let was_custom_run = self.store.read().scenario().builtin().is_none();
-        let previous = Rc::clone(&self.store.read().tree().work);
+        let was_custom_run = self.store.read().document.scenario().builtin().is_none();
+        let previous = Rc::clone(&self.store.read().document.tree().work);
         self.open_in_new_history_entry(next, undo_label);
         if was_custom_run {
             let text = if previous
@@ -131,7 +136,13 @@ impl Page {
 
     /// Restarts the scenario without the user's actions.
     pub(crate) fn reset_run(&mut self) {
-        let text = self.store.read().tree().original_scenario.to_json();
+        let text = self
+            .store
+            .read()
+            .document
+            .tree()
+            .original_scenario
+            .to_json();
         self.open_scenario_json(&text);
     }
 
@@ -158,10 +169,11 @@ impl Page {
             Ok(repaired) => {
                 if let Some(session) = self.parse_session(&repaired.text) {
                     // A script's session starts at its end already.
-                    let seeks_end = session.scenario().builtin().is_none() && !session.has_script();
+                    let seeks_end = session.document.scenario().builtin().is_none()
+                        && !session.document.has_script();
                     self.open_session(session);
                     if seeks_end && self.mode != PageMode::Presentation {
-                        self.store.change(|s| s.seek_edge(true));
+                        self.store.view(|s| s.seek_edge(true));
                     }
                 }
                 self.notices.add_warnings(
@@ -198,7 +210,8 @@ impl Page {
     #[split_point("details", Page)]
     pub(crate) fn set_setup_field(&mut self, field: &'static str, json: &str) {
         let result = if self.store.read().lab().spec().shows == Some(field) {
-            self.store.change(|s| s.set_display_setting(field, json))
+            self.store
+                .change(|s| s.document.set_display_setting(field, json))
         } else {
             let next = self.store.read().with_setup(field, json);
             next.map(|next| self.restart_with_setup(next, format!("set {field} to {json}")))
@@ -224,7 +237,7 @@ impl Page {
     }
 
     fn warn_about_setup(&mut self) {
-        let warnings = self.store.read().scenario().warnings();
+        let warnings = self.store.read().document.scenario().warnings();
         self.notices.add_warnings(
             warnings
                 .iter()

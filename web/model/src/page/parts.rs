@@ -134,7 +134,7 @@ fn lab_part(labs: Labs, id: Option<&str>) -> Part {
 pub(crate) fn for_policy(policy: &Policy, session: &Session, platform: &dyn Platform) -> Vec<Part> {
     let runs_python = match policy.interpreter {
         InterpreterNeed::Never => false,
-        InterpreterNeed::ForOpenProgram => session.program().is_some(),
+        InterpreterNeed::ForOpenProgram => session.document.program().is_some(),
         InterpreterNeed::ForReport => {
             let reports = stored_items(platform, Some(Kind::Report));
             reports.iter().any(|report| report.has_program)

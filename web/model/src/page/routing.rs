@@ -11,7 +11,7 @@ use crate::features::{
     branches, challenge, documents, experiment, explore, export, guide, history_check, imported,
     log_viewer, memory_trace, open_files, presentation, program, script, start,
 };
-use crate::session::{Session, SessionCommand, StepEdit, ViewCommand, requests};
+use crate::session::{LiveCommand, PlayerCommand, StepEdit, ViewCommand, requests};
 use lightcone_split::split_point;
 
 impl Page {
@@ -55,7 +55,8 @@ impl Page {
     )]
     fn route(&mut self, command: Command) {
         match command {
-            Command::Session(command) => self.handle_session_command(command),
+            Command::Player(command) => self.handle_player_command(command),
+            Command::Live(command) => self.handle_live_command(command),
             Command::View(command) => self.handle_view_command(command),
             Command::Layout(command) => self.handle_layout_command(command),
             Command::Screen(command) => self.handle_screen_command(command),
@@ -136,39 +137,40 @@ impl Page {
         }
     }
 
-    fn handle_session_command(&mut self, command: SessionCommand) {
-        use SessionCommand::{
-            CompareWith, Hover, HoverMessage, KeepRunning, Select, Settle, TogglePlay,
-        };
-        if matches!(command, TogglePlay | KeepRunning) {
+    fn handle_player_command(&mut self, command: PlayerCommand) {
+        if command == PlayerCommand::TogglePlay {
             self.throttle.restart_clock();
         }
-        if matches!(command, Settle | KeepRunning) {
+        self.store.view(|s| s.handle_player_command(command));
+        self.dialogs.context_menu = None;
+    }
+
+    fn handle_live_command(&mut self, command: LiveCommand) {
+        if command == LiveCommand::KeepRunning {
+            self.throttle.restart_clock();
+        }
+        if matches!(command, LiveCommand::Settle | LiveCommand::KeepRunning) {
             // Dismiss the notice, because its undo button would now undo the wrong step.
             self.notices.dismiss();
         }
-
-        self.store.change(|s| s.handle(command));
-
-        // Hovering must not close the menu: its own backdrop ends the hover.
-        if !matches!(command, Hover(_) | HoverMessage(_)) {
-            self.dialogs.context_menu = None;
-        }
-        if matches!(command, Select(_) | CompareWith(_)) {
-            self.follow_selection_on_phone();
-        }
+        self.store.change(|s| s.handle_live_command(command));
+        self.dialogs.context_menu = None;
     }
 
     fn handle_view_command(&mut self, command: ViewCommand) {
-        let selects = matches!(command, ViewCommand::Explain(_));
-        if selects || matches!(command, ViewCommand::Highlight(_)) {
+        use ViewCommand::{
+            CompareWith, Explain, Highlight, Hover, HoverCompared, HoverMessage, Select,
+        };
+        if matches!(command, Explain(_) | Highlight(_)) {
             self.scroll_to_diagram();
         }
-        if !matches!(command, ViewCommand::HoverCompared(_)) {
+        // Hovering must not close the menu: its own backdrop ends the hover.
+        if !matches!(command, Hover(_) | HoverMessage(_) | HoverCompared(_)) {
             self.dialogs.context_menu = None;
         }
 
-        self.store.change(|s| s.handle_view_command(command));
+        let selects = matches!(command, Select(_) | CompareWith(_) | Explain(_));
+        self.store.view(|s| s.handle_view_command(command));
         if selects {
             self.follow_selection_on_phone();
         }
@@ -176,7 +178,7 @@ impl Page {
 
     fn toggle_cut(&mut self) {
         let command = toggle_cut_command(&self.store.read(), &self.canvases.scene);
-        self.store.change(|s| s.handle_view_command(command));
+        self.store.view(|s| s.handle_view_command(command));
         self.platform.focus(Region::Diagram);
     }
 
@@ -191,8 +193,15 @@ impl Page {
 
     fn cancel_job(&mut self) {
         // During a long seek, the progress bar shows the seek and not the export.
-        if self.store.read().playback.long_seek_target_us().is_some() {
-            self.store.change(Session::cancel_long_seek);
+        if self
+            .store
+            .read()
+            .player
+            .playback
+            .long_seek_target_us()
+            .is_some()
+        {
+            self.store.view(|s| s.cancel_long_seek());
         } else {
             self.export.cancel();
         }
@@ -201,8 +210,8 @@ impl Page {
     fn set_context_menu(&mut self, menu: Option<MenuRequest>) {
         // Opening a menu pauses playback. A live run is not paused, because it is suspended while
         // the menu is open and continues afterwards.
-        if menu.is_some() && !self.store.read().playback.is_live() {
-            self.store.change(|s| s.playback.pause());
+        if menu.is_some() && !self.store.read().player.playback.is_live() {
+            self.store.change(|s| s.player.playback.pause());
         }
         self.dialogs.context_menu = menu;
     }
@@ -212,7 +221,7 @@ impl Page {
         let why = Sheet::Section(Section::Why);
         let is_selected = match self.imported_file() {
             Some(file) => file.selected_position().is_some(),
-            None => self.store.read().selection.selected()[0].is_some(),
+            None => self.store.read().view.selection.selected()[0].is_some(),
         };
         let stays_open = matches!(
             self.screen.sheet,

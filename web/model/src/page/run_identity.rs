@@ -26,10 +26,10 @@ impl Page {
     pub fn run_identity(&self) -> RunIdentity {
         let s = self.store.read();
         RunIdentity {
-            origin: Rc::clone(&s.tree().original_scenario),
+            origin: Rc::clone(&s.document.tree().original_scenario),
             lab: s.lab(),
             processes: [s.run().names().into(), s.run().display_names().into()],
-            records: s.record_ids_cache_key(),
+            records: s.document.record_ids_cache_key(),
         }
     }
 

@@ -9,7 +9,7 @@ use crate::persistence::outgoing::has_own_program;
 use crate::persistence::share_link::{Link, holds_run};
 use crate::persistence::storage::StorageArea;
 use crate::persistence::work::{Item, Kind, NOT_SAVED_WARNING, Version, hash, stored_items};
-use crate::session::{SavedSession, Session, SessionCommand};
+use crate::session::{PlayerCommand, SavedSession, Session};
 use lightcone_scenario::Scenario;
 
 /// Starts the address of a run that is only in this browser.
@@ -113,7 +113,9 @@ pub(super) fn resolve_address(platform: &dyn Platform, runs: &[Item]) -> Address
         }
         let mut session = Session::from_saved(platform.labs(), saved);
         if fragment.ends_with("&end=1") || fragment.contains(RELEASED_ID_FIELD) {
-            session.handle(SessionCommand::SeekEdge { end: true });
+            session
+                .viewer()
+                .handle_player_command(PlayerCommand::SeekEdge { end: true });
         }
         return Address::Stored(Box::new(session));
     }
@@ -125,14 +127,19 @@ pub(super) fn resolve_address(platform: &dyn Platform, runs: &[Item]) -> Address
 /// Notes that the run is a link's, and not the user's work, as long as it stays as it is now.
 pub(super) fn mark_as_viewed(session: &mut Session) {
     let revision = session.snapshot_for_storage(String::new()).revision();
-    session.tree().work.viewed_revision.set(Some(revision));
+    session
+        .document
+        .tree()
+        .work
+        .viewed_revision
+        .set(Some(revision));
 }
 
 impl Page {
     /// Whether the open run comes from a link, and the user has not changed it.
     pub(super) fn is_only_viewed(&self) -> bool {
         let session = self.store.read();
-        session.tree().work.viewed_revision.get().is_some()
+        session.document.tree().work.viewed_revision.get().is_some()
     }
 
     pub(super) fn end_viewing_if_changed(&self) {
@@ -160,7 +167,7 @@ impl Page {
         let mut item = Item::new(Kind::Run, &session.title(), &saved.to_json(None));
         item.version.revision = revision;
         item.lab = session.lab().spec().title.into();
-        item.has_program = session.program().is_some();
+        item.has_program = session.document.program().is_some();
         item.alias = hash(link);
         let version = self.work.save(item, seen);
         saved.tree.work.version.set(Some(version));
@@ -231,11 +238,11 @@ impl Page {
     /// Whether a card of the start screen or the gallery leads to the open run.
     pub(super) fn shows_example(&self) -> bool {
         let session = self.store.read();
-        let tree = session.tree();
+        let tree = session.document.tree();
         // Playing on moves the end, which is no change.
         let scenario = Scenario {
             until_us: tree.original_scenario.until_us,
-            ..session.scenario()
+            ..session.document.scenario()
         };
         let has_own_words = scenario.subtitle() != tree.original_scenario.subtitle()
             || scenario.title != tree.original_scenario.title

@@ -128,7 +128,7 @@ pub struct ScreenState {
 
 /// The lab's own views, then those of every lab.
 pub fn all_views(s: &Session) -> impl Iterator<Item = ViewId> {
-    let own = s.panels().iter().map(ViewId::of_panel);
+    let own = s.document.panels().iter().map(ViewId::of_panel);
     own.chain(ViewId::COMMON)
 }
 
@@ -148,21 +148,21 @@ pub fn is_variables(view: &ViewId) -> bool {
 /// The views that the lab asks for.
 pub(crate) fn lab_panes(s: &Session) -> [ViewId; 2] {
     let titles = s.lab().spec().screen.panes;
-    titles.map(|title| s.view_titled(title))
+    titles.map(|title| s.document.view_titled(title))
 }
 
 pub(crate) fn links_to_view(s: &Session, step: &GuideStep, view: &ViewId) -> bool {
     step.linked_views()
-        .any(|title| s.view_titled(title) == *view)
+        .any(|title| s.document.view_titled(title) == *view)
 }
 
 pub(crate) fn has_view(s: &Session, view: &ViewId) -> bool {
-    ViewId::COMMON.contains(view) || view.panel(s.panels()).is_some()
+    ViewId::COMMON.contains(view) || view.panel(s.document.panels()).is_some()
 }
 
 /// Pictures go into the narrow left pane, and tables into the wide right one.
 fn preferred_pane(s: &Session, view: &ViewId) -> usize {
-    let panel = view.panel(s.panels());
+    let panel = view.panel(s.document.panels());
     let is_picture = matches!(panel, Some(Panel::Graph { .. } | Panel::Ring { .. }));
     if is_picture || matches!(view, ViewId::System | ViewId::Relation) {
         LEFT_PANE
@@ -173,7 +173,7 @@ fn preferred_pane(s: &Session, view: &ViewId) -> usize {
 
 /// The pane of the main view. A program's main view is its first, and a lab's is its second.
 fn main_pane(s: &Session) -> usize {
-    if s.program().is_some() {
+    if s.document.program().is_some() {
         LEFT_PANE
     } else {
         RIGHT_PANE
@@ -228,11 +228,16 @@ impl ScreenState {
 
     /// The views that a guide's step or the scenario is about.
     fn lesson_views(&self, s: &Session) -> Vec<ViewId> {
-        let builtin = s.builtin().filter(|builtin| !builtin.is_introduction());
+        let builtin = s
+            .document
+            .builtin()
+            .filter(|builtin| !builtin.is_introduction());
         let lesson = builtin.map_or(&[][..], |builtin| builtin.lesson);
-        let mentioned = builtin.and_then(|builtin| mentioned_panel(builtin.watch, s.panels()));
-        let titled =
-            |titles: &[&str]| Vec::from_iter(titles.iter().map(|title| s.view_titled(title)));
+        let mentioned =
+            builtin.and_then(|builtin| mentioned_panel(builtin.watch, s.document.panels()));
+        let titled = |titles: &[&str]| {
+            Vec::from_iter(titles.iter().map(|title| s.document.view_titled(title)))
+        };
 
         let candidates = [
             self.guide_views.clone(),
@@ -278,7 +283,7 @@ impl ScreenState {
     fn default_panes(&self, s: &Session) -> [ViewId; 2] {
         let mut panes = lab_panes(s);
         if !panes.iter().all(|view| has_view(s, view)) {
-            let first = s.panels().first();
+            let first = s.document.panels().first();
             panes = [
                 ViewId::System,
                 first.map_or(ViewId::ClockTable, ViewId::of_panel),
@@ -330,11 +335,11 @@ impl ScreenState {
         let of_lab = || {
             self.panes(s)
                 .iter()
-                .rposition(|view| !is_variables(view) && view.panel(s.panels()).is_some())
+                .rposition(|view| !is_variables(view) && view.panel(s.document.panels()).is_some())
         };
         self.last_pane
             .or_else(of_lesson)
-            .or_else(|| s.comparison().and_then(|_| of_lab()))
+            .or_else(|| s.document.comparison().and_then(|_| of_lab()))
             .unwrap_or(LEFT_PANE)
     }
 

@@ -83,14 +83,14 @@ impl Page {
         if self.platform.query_param("present").is_some() {
             self.mode = PageMode::Presentation;
             self.store.change(|s| {
-                s.wait_at_start();
+                s.viewer().wait_at_start();
                 s.set_presented(true);
             });
         } else {
             self.parent_page = embed::apply_query(self);
         }
         let width = self.diagram_length();
-        self.store.change(|s| s.set_diagram_length(width));
+        self.store.view(|s| s.set_diagram_length(width));
         self.work.set_read_only(self.mode.is_embedded());
         self.restore_trace_and_tool();
         guide::open_linked_guide(self);
@@ -122,11 +122,11 @@ fn session_change_hook(platform: Rc<dyn Platform>, scenes: [SceneRef; 2]) -> imp
     let scenario = Cell::new(None);
     let records = Cell::new(None);
     move |session| {
-        let key = Some(session.scenario_cache_key());
+        let key = Some(session.document.scenario_cache_key());
         if scenario.replace(key) != key {
-            platform.set_crash_report_scenario(session.scenario().to_json());
+            platform.set_crash_report_scenario(session.document.scenario().to_json());
         }
-        let key = Some(session.record_ids_cache_key());
+        let key = Some(session.document.record_ids_cache_key());
         if records.replace(key) != key {
             scenes.iter().for_each(SceneRef::clear);
         }

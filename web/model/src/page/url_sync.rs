@@ -131,7 +131,7 @@ impl Page {
                 .push(self.store.change(|s| PreviousEntry {
                     id: entry,
                     session: s.snapshot_for_storage(String::new()),
-                    undo_history: s.undo_history.clone(),
+                    undo_history: s.document.undo_history.clone(),
                 }));
         }
         if self.url.previous_entries.len() > ENTRIES_MAX {
@@ -149,13 +149,13 @@ impl Page {
 
     /// Shows the error, and makes the open run a stand-in so that the link stays in the address.
     pub(crate) fn report_failed_link(&mut self, message: String) {
-        self.url.stand_in = Some(self.store.read().scenario_cache_key());
+        self.url.stand_in = Some(self.store.read().document.scenario_cache_key());
         self.notices.error(message);
     }
 
     /// Once the user changes the stand-in, it needs an address of its own.
     pub(super) fn leave_failed_link_if_changed(&mut self) {
-        let current = self.store.read().scenario_cache_key();
+        let current = self.store.read().document.scenario_cache_key();
         if self.url.stand_in.is_some_and(|key| key != current) {
             self.add_history_entry();
         }
@@ -222,12 +222,12 @@ impl Page {
             Some(Err(message)) => return self.report_failed_link(message),
             None => return,
         };
-        let orientation = session.lane_settings.orientation();
+        let orientation = session.view.lane_settings.orientation();
         self.replace_session(session, "open a link".into());
         self.store
-            .change(|s| s.lane_settings.set_orientation(orientation));
+            .change(|s| s.view.lane_settings.set_orientation(orientation));
         if let Some(history) = history {
-            self.store.change(|s| s.undo_history = history);
+            self.store.change(|s| s.document.undo_history = history);
         }
         // A notice may offer to undo something in the run that was left.
         self.notices.dismiss();
@@ -307,6 +307,7 @@ impl Page {
             {
                 self.store
                     .read()
+                    .document
                     .tree()
                     .work
                     .faulty_script
@@ -335,7 +336,7 @@ impl Page {
     /// The cursor, the view and what is open beside the run.
     fn link_fields(&self) -> Vec<(String, String)> {
         let session = self.store.read();
-        let mut fields = vec![("t".into(), session.playback.now_us().to_string())];
+        let mut fields = vec![("t".into(), session.player.playback.now_us().to_string())];
         fields.extend(session.link_fields());
         if let Some(guide) = self.guide.url_value() {
             fields.push(("guide".into(), guide));
@@ -348,7 +349,7 @@ impl Page {
 
     /// The fragment that holds the open run. `None` if it is too long, or must not leave this way.
     fn run_fragment(&self, channel: Channel) -> Option<String> {
-        let scenario = outgoing(&self.store.read().scenario(), channel)?.scenario;
+        let scenario = outgoing(&self.store.read().document.scenario(), channel)?.scenario;
         let fields = self.link_fields();
         let fields = Vec::from_iter(
             fields
@@ -373,7 +374,7 @@ impl Page {
         }
         let mut link = format!(
             "lab={lab}&scenario={}",
-            self.store.read().tree().builtin_id?
+            self.store.read().document.tree().builtin_id?
         );
         for (key, value) in fields {
             link += &format!("&{key}={}", share_link::percent_encode(&value));
@@ -399,14 +400,15 @@ impl Page {
             if is_guide_run || self.shows_example() {
                 // A guide's run or an example is not the user's work. Detach it from any item that
                 // was saved earlier, so that this item stays as it is.
-                self.store.read().tree().work.version.set(None);
+                self.store.read().document.tree().work.version.set(None);
             } else if !self.is_only_viewed() {
                 self.save_run(&link);
             }
             return link;
         }
         let version = self.save_run("");
-        let mut fragment = stored_run_fragment(version, self.store.read().program().is_some());
+        let mut fragment =
+            stored_run_fragment(version, self.store.read().document.program().is_some());
         if let Some(guide) = self.guide.url_value() {
             fragment += &format!("&guide={}", share_link::percent_encode(&guide));
         }
@@ -415,7 +417,7 @@ impl Page {
 
     /// Copies a text that holds the open run, and says what it gives away.
     pub(crate) fn copy_run(&self, subject: &'static str, text: &str) {
-        match copy_notice(&self.store.read().scenario()) {
+        match copy_notice(&self.store.read().document.scenario()) {
             Some(content) => {
                 let notice = format!("Copied the {subject} to the clipboard. {content}");
                 self.copy_with_notice(text, Message::info(notice));

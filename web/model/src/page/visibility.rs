@@ -69,8 +69,8 @@ impl Page {
     /// user's own run about clocks.
     pub fn puts_event_first(&self) -> bool {
         let s = self.store.read();
-        s.has_script()
-            && s.selection.selected()[0].is_some()
+        s.document.has_script()
+            && s.view.selection.selected()[0].is_some()
             && s.lab().script_profile().rows.is_some()
             && !self.screen.has_expanded_section()
     }
@@ -100,7 +100,8 @@ impl Page {
     /// how to write one.
     pub fn hides_requests(&self) -> bool {
         let s = self.store.read();
-        s.lab().spec().operations.is_empty() && (self.is_compact() || s.is_gallery_algorithm())
+        s.lab().spec().operations.is_empty()
+            && (self.is_compact() || s.document.is_gallery_algorithm())
     }
 
     /// The guide, if its step does not need the whole screen. A phone shows one part at a time
@@ -123,7 +124,9 @@ impl Page {
         };
         let s = self.store.read();
         let has_news = match section {
-            Section::Why => s.selection.selected()[0].is_some() && !s.question.hides_explanations(),
+            Section::Why => {
+                s.view.selection.selected()[0].is_some() && !s.view.question.hides_explanations()
+            }
             Section::Rules => s.run().is_violated(),
             _ => false,
         };
@@ -138,7 +141,7 @@ impl Page {
     /// them or the algorithm has no other view.
     fn hides_variables(&self) -> bool {
         let s = self.store.read();
-        s.is_gallery_algorithm()
+        s.document.is_gallery_algorithm()
             && !program::shows_editor(self)
             && !is_variables(&lab_panes(&s)[0])
             && !self.screen.guide_views.iter().any(is_variables)
@@ -213,7 +216,9 @@ impl Page {
             }
             _ => matches!(panel, Panel::Ring { .. } | Panel::Caches { .. }),
         };
-        let mut shown = views.iter().filter_map(|(_, view)| view.panel(s.panels()));
+        let mut shown = views
+            .iter()
+            .filter_map(|(_, view)| view.panel(s.document.panels()));
 
         match (self.shown_tool(), &views[..]) {
             (Some(Tool::Branches), _) => PaneHeight::Table,
@@ -256,7 +261,7 @@ impl Page {
     fn offers_faults(&self) -> bool {
         match self.mode {
             PageMode::Presentation => self.guide.player.is_none(),
-            PageMode::Embed(_) if self.store.read().has_been_live() => true,
+            PageMode::Embed(_) if self.store.read().player.has_been_live() => true,
             _ => self.shows_section(Section::Network),
         }
     }
@@ -273,7 +278,7 @@ impl Page {
         self.offers_faults()
             && !self.diagram_only
             && !has_other_tool
-            && s.lane_settings.orientation() == Orientation::Right
+            && s.view.lane_settings.orientation() == Orientation::Right
     }
 
     /// The height in pixels that the diagram gets before the panes get theirs.
@@ -313,7 +318,7 @@ impl Page {
         let is_narrow = self.canvases.diagram_length(Orientation::Right) < TWO_PANES_WIDTH_MIN_PX
             && self.screen.guide_views.len() < 2;
         // Two runs side by side need the whole width for one view.
-        if is_narrow || self.platform.is_narrow_screen() || s.comparison().is_some() {
+        if is_narrow || self.platform.is_narrow_screen() || s.document.comparison().is_some() {
             let shown = self.screen.single_pane(&s);
             views.retain(|(pane, _)| *pane == shown);
         } else if let Some(player) = self.limiting_guide() {
@@ -328,7 +333,7 @@ impl Page {
 
     /// The progress of a long seek or export.
     pub fn progress(&self) -> Option<Progress> {
-        let Some(goal_us) = self.store.read().playback.long_seek_target_us() else {
+        let Some(goal_us) = self.store.read().player.playback.long_seek_target_us() else {
             return self.export.progress();
         };
         let now_us = self.store.read().run().now_us();

@@ -5,9 +5,9 @@ use lightcone_spec::ClockLabels;
 use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::{MessageId, NodeId, RecordId};
 
-/// A command that affects only the session: playback, the selection and the visible range.
+/// Moves the cursor, or changes how it plays.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub enum SessionCommand {
+pub enum PlayerCommand {
     /// Play or pause.
     TogglePlay,
     Step {
@@ -29,6 +29,29 @@ pub enum SessionCommand {
     },
     /// Goes to the step with this index.
     GoToStep(usize),
+    Speed {
+        faster: bool,
+    },
+    /// Sets the speed, as a multiple of the normal pace.
+    SetPace(f64),
+}
+
+/// Lets the run go on past its end, which changes its scenario.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum LiveCommand {
+    /// Clears all faults and runs until idle.
+    Settle,
+    /// Plays on until the user pauses.
+    KeepRunning,
+    /// Turns the generated requests of a live run on or off.
+    SendRequests(bool),
+    /// Starts a fresh live run with the same settings and generated requests.
+    RestartTraffic,
+}
+
+/// Changes how the run is shown, or what is selected in it.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ViewCommand {
     Hover(Option<RecordId>),
     /// Lights up a copy of a message in the diagram and in the System view.
     HoverMessage(Option<(MessageId, u16)>),
@@ -57,24 +80,6 @@ pub enum SessionCommand {
     SetAxis(Axis),
     /// Toggles a message kind.
     ToggleMessageKind(&'static str),
-    /// Clears all faults and runs until idle.
-    Settle,
-    /// Plays on until the user pauses.
-    KeepRunning,
-    /// Turns the generated requests of a live run on or off.
-    SendRequests(bool),
-    /// Starts a fresh live run with the same settings and generated requests.
-    RestartTraffic,
-    Speed {
-        faster: bool,
-    },
-    /// Sets the speed, as a multiple of the normal pace.
-    SetPace(f64),
-}
-
-/// A change to the lanes, the search, the cut or the explanation.
-#[derive(Clone, Debug, PartialEq)]
-pub enum ViewCommand {
     SetOrientation(Orientation),
     /// Collapses or expands a lane.
     ToggleLane(NodeId),

@@ -26,7 +26,7 @@ pub fn event_description(s: &Session, id: RecordId) -> String {
 
 /// The protocol's own clock as "before → after", unless it has none or a guide hides it.
 pub fn describe_protocol_clock(s: &Session, run: &Run, id: RecordId) -> Option<String> {
-    if s.question.are_clocks_hidden(id) {
+    if s.view.question.are_clocks_hidden(id) {
         None
     } else {
         lightcone_diagram::tooltips::format_own_clock(run, id)
@@ -64,7 +64,7 @@ pub fn event_cells(s: &Session, id: RecordId) -> [String; 7] {
     let trace = s.run().trace();
     let names = s.run().display_names();
     let record = trace.record(id);
-    let vector = if s.question.are_clocks_hidden(id) {
+    let vector = if s.view.question.are_clocks_hidden(id) {
         None
     } else {
         trace.vector(record)

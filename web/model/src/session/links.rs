@@ -8,13 +8,12 @@
 use super::player::moments::Moments;
 use super::player::playback::SPEEDS;
 use super::view::viewport::WINDOW_SPAN_MIN;
-use super::{SavedSession, Session, WorkLink};
+use super::{SavedSession, Session, Viewer};
 use crate::persistence::share_link::{Link, join_sentences};
 use lightcone_diagram::{Axis, DetailLevel, Orientation, lane_order};
 use lightcone_scenario::{Labs, Scenario};
 use lightcone_spec::{ClockLabels, TIME_US_MAX};
 use lightcone_trace::{NodeId, RecordId, RecordKind};
-use std::rc::Rc;
 
 /// Records of a linked run simulated synchronously, in about 0.1 s. The rest is a long seek.
 const LINK_SYNCHRONOUS_RECORDS_MAX: u32 = 200_000;
@@ -52,25 +51,25 @@ pub type ViewSettings = Vec<(String, String)>;
 
 /// Applies one setting and returns whether its value is valid. It is also called, with `None`, for
 /// a setting that is missing.
-type SettingParser = fn(&mut Session, Option<&str>) -> bool;
+type SettingParser = fn(&mut Viewer, Option<&str>) -> bool;
 
 /// The settings by key, in the order in which they are applied. The order matters: a change of axis
 /// resets the window, for example.
 const SETTING_PARSERS: [(&str, SettingParser); 14] = [
-    ("l", Session::apply_labels_setting),
-    ("a", Session::apply_axis_setting),
-    ("p", Session::apply_speed_setting),
-    ("pace", Session::apply_pace_setting),
-    ("h", Session::apply_hidden_setting),
-    ("w", Session::apply_window_setting),
-    ("f", Session::apply_follow_setting),
-    ("d", Session::apply_direction_setting),
-    ("o", Session::apply_order_setting),
-    ("c", Session::apply_collapsed_setting),
-    ("g", Session::apply_groups_setting),
-    ("q", Session::apply_search_setting),
-    ("r", Session::apply_detail_setting),
-    (SELECTION_KEY, Session::apply_selection_setting),
+    ("l", apply_labels_setting),
+    ("a", apply_axis_setting),
+    ("p", apply_speed_setting),
+    ("pace", apply_pace_setting),
+    ("h", apply_hidden_setting),
+    ("w", apply_window_setting),
+    ("f", apply_follow_setting),
+    ("d", apply_direction_setting),
+    ("o", apply_order_setting),
+    ("c", apply_collapsed_setting),
+    ("g", apply_groups_setting),
+    ("q", apply_search_setting),
+    ("r", apply_detail_setting),
+    (SELECTION_KEY, apply_selection_setting),
 ];
 
 impl Session {
@@ -80,7 +79,8 @@ impl Session {
         let at_us = step.at_us as u64;
         let position = step.position;
         let compared = self
-            .comparison
+            .document
+            .comparison()
             .as_ref()
             .map(|comparison| (comparison.branch, comparison.variant.clone()));
         SavedSession {
@@ -93,25 +93,15 @@ impl Session {
         }
     }
 
-    /// Chooses the item of the store that the run is saved as.
-    pub(crate) fn set_work_link(&mut self, work: Rc<WorkLink>) {
-        self.tree.work = work;
-    }
-
     /// Restores a stored session, paused.
     pub(crate) fn from_saved(labs: Labs, saved: SavedSession) -> Session {
         let mut session = Session::new(labs, (*saved.tree.current().scenario).clone());
-        session.tree = saved.tree;
-
-        session.shown_branch = session.tree.current().id;
-        session.playback.pause();
+        session.document.set_tree(saved.tree);
+        session.player.playback.pause();
         session.load_current_branch(saved.at_us as f64, Some(saved.position));
-        let _ = session.apply_view_settings(&saved.view_settings);
+        let _ = session.viewer().apply_view_settings(&saved.view_settings);
         if let Some((other, variant)) = saved.compared {
-            session.compare_with(Some(other));
-            if let Some(comparison) = &mut session.comparison {
-                comparison.variant = variant;
-            }
+            session.compare_with_variant(other, variant);
         }
         session
     }
@@ -128,10 +118,13 @@ impl Session {
             .and_then(|t| t.parse().ok())
             .filter(|t| (1..=TIME_US_MAX).contains(t))
         {
-            session.playback.pause();
+            session.player.playback.pause();
             // The link's other fields refer to events before that time, so simulate those now.
-            session.run.seek_time(at_us, LINK_SYNCHRONOUS_RECORDS_MAX);
-            session.start_long_seek(at_us as f64);
+            session
+                .viewer()
+                .cursor()
+                .seek_time(at_us, LINK_SYNCHRONOUS_RECORDS_MAX);
+            session.viewer().start_long_seek(at_us as f64);
         }
         let warning = session.apply_link_view(link);
         (session, warning)
@@ -141,11 +134,11 @@ impl Session {
     pub(crate) fn apply_link_view(&mut self, link: &Link) -> Option<String> {
         let warning = self.apply_link_fields(|key| link.value(key));
         // Going to a moment may select its event. Keep the link's selection instead.
-        let selected = self.selection.selected();
+        let selected = self.view.selection.selected();
         let moment_warning = link
             .value("moment")
-            .and_then(|name| self.seek_named_moment(&name).err());
-        self.selection.set_selected(selected);
+            .and_then(|name| self.viewer().seek_named_moment(&name).err());
+        self.view.selection.set_selected(selected);
         let live_warning = self.apply_live_setting(link.value("live").as_deref());
         join_sentences([warning, moment_warning, live_warning])
     }
@@ -169,17 +162,15 @@ impl Session {
     ) -> Option<String> {
         let spec = self.lab().spec();
         if let Some(builtin) = value("b").and_then(|id| spec.scenario(&id))
-            && let Ok(origin) = self.labs.parse(&builtin.json())
+            && let Ok(origin) = self.labs().parse(&builtin.json())
         {
-            self.tree.builtin_id = Some(builtin.id);
-            self.tree.original_scenario = Rc::new(origin);
+            self.document.set_origin(builtin.id, origin);
         }
         if let Some(name) = value("n") {
-            let id = self.tree.current().id;
-            self.tree.rename(id, &name);
+            self.document.name_current_branch(&name);
         }
         if let Some(position) = value("e").and_then(|e| e.parse::<u32>().ok()) {
-            self.on_run_replaced(self.playback.view_us(), Some(position));
+            self.on_run_replaced(self.player.playback.view_us(), Some(position));
         }
         let view_settings: ViewSettings = SETTING_PARSERS
             .iter()
@@ -188,7 +179,7 @@ impl Session {
         if view_settings.is_empty() {
             None
         } else {
-            self.apply_view_settings(&view_settings)
+            self.viewer().apply_view_settings(&view_settings)
         }
     }
 
@@ -196,23 +187,142 @@ impl Session {
     pub(crate) fn link_fields(&self) -> ViewSettings {
         let mut pairs = ViewSettings::new();
         let mut put = |key: &str, value: String| pairs.push((key.to_string(), value));
-        if let Some(builtin) = self.tree.builtin_id
-            && self.run.scenario().builtin().is_none()
+        if let Some(builtin) = self.document.tree().builtin_id
+            && self.run().scenario().builtin().is_none()
         {
             put("b", builtin.to_string());
         }
         // The time alone does not give the position if the cursor is between simultaneous records.
-        if self.run.trace().count_until(self.playback.now_us()) != self.run.position() {
-            put("e", self.run.position().to_string());
+        if self
+            .run()
+            .trace()
+            .count_until(self.player.playback.now_us())
+            != self.run().position()
+        {
+            put("e", self.run().position().to_string());
         }
-        let branch = self.tree.current();
-        if branch.parent.is_some() || self.tree.branches().len() > 1 {
+        let branch = self.document.tree().current();
+        if branch.parent.is_some() || self.document.tree().branches().len() > 1 {
             put("n", branch.name.clone());
         }
         pairs.extend(self.view_settings());
         pairs
     }
 
+    /// The view settings. Always: `l` clock labels, `a` axis, `w` window, `f` follow, `h` hidden
+    /// kinds. Unless default: `pace`, `d` direction, `o` lane order, `c` collapsed lanes, `g`
+    /// toggled groups, `r` detail, `q` search, `i` selection.
+    pub fn view_settings(&self) -> ViewSettings {
+        let labels = name_of(&CLOCK_LABEL_NAMES, self.view.detail.clock_labels());
+        let axis = name_of(&AXIS_NAMES, self.view.viewport.axis());
+        let mut pairs = vec![
+            ("l", labels.to_string()),
+            ("a", axis.to_string()),
+            (
+                "w",
+                if self.view.viewport.window() == self.view.viewport.default_window(self.run()) {
+                    DEFAULT_WINDOW.into()
+                } else {
+                    format!(
+                        "{},{}",
+                        self.view.viewport.window().0,
+                        self.view.viewport.window().1
+                    )
+                },
+            ),
+            (
+                "f",
+                u8::from(self.view.viewport.follows_cursor()).to_string(),
+            ),
+            ("h", self.view.detail.hidden_kinds().join(",")),
+        ];
+
+        let selected: Vec<String> = self
+            .view
+            .selection
+            .selected()
+            .iter()
+            .flatten()
+            .map(u32::to_string)
+            .collect();
+        let optional = [
+            (
+                "pace",
+                if self.player.playback.pace() == 1.0 {
+                    String::new()
+                } else {
+                    self.player.playback.pace().to_string()
+                },
+            ),
+            (
+                "d",
+                if self.view.lane_settings.orientation() == Orientation::Down {
+                    "down".into()
+                } else {
+                    String::new()
+                },
+            ),
+            ("o", format_lanes(self.view.lane_settings.order())),
+            ("c", format_lanes(self.view.lane_settings.collapsed())),
+            ("g", format_lanes(self.view.lane_settings.toggled_groups())),
+            ("r", self.detail_setting().into()),
+            (
+                "q",
+                self.view
+                    .search
+                    .as_ref()
+                    .map_or_else(String::new, |f| f.text().into()),
+            ),
+            (SELECTION_KEY, selected.join(",")),
+        ];
+        pairs.extend(optional.into_iter().filter(|(_, value)| !value.is_empty()));
+        pairs
+            .into_iter()
+            .map(|(key, value)| (key.to_string(), value))
+            .collect()
+    }
+
+    /// The value of `r`, or an empty text to leave it out. A zoomed view always gets one, because
+    /// it would otherwise be read as a link of a released version.
+    fn detail_setting(&self) -> &'static str {
+        let is_default = self.view.detail.chosen_level() == Some(DetailLevel::Automatic)
+            && !self.view.viewport.is_zoomed();
+        if is_default {
+            ""
+        } else {
+            name_of(&DETAIL_NAMES, self.view.detail.chosen_level())
+        }
+    }
+
+    /// Parses 1-based lane numbers. Also returns whether all are valid and distinct.
+    fn parse_lanes(&self, value: Option<&str>) -> (Vec<NodeId>, bool) {
+        let mut lanes = Vec::new();
+        let mut is_valid = true;
+        for text in value
+            .unwrap_or_default()
+            .split(',')
+            .filter(|text| !text.is_empty())
+        {
+            let lane = text.parse::<NodeId>().ok().and_then(|n| n.checked_sub(1));
+            match lane.filter(|&n| usize::from(n) < self.run().names().len() && !lanes.contains(&n))
+            {
+                Some(lane) => lanes.push(lane),
+                None => is_valid = false,
+            }
+        }
+        (lanes, is_valid)
+    }
+
+    pub(super) fn moments(&self) -> Moments<'_> {
+        Moments {
+            run: self.run(),
+            index: self.index(),
+            builtin_id: self.document.tree().builtin_id,
+        }
+    }
+}
+
+impl Viewer<'_> {
     /// Simulates ahead to find key moments, unless they are scripted.
     pub(crate) fn find_moments(&mut self) {
         if self.moments().scripted_chapters().is_empty() {
@@ -247,78 +357,14 @@ impl Session {
             .into_iter()
             .find(|candidate| candidate.name() == kind)?;
         self.simulate_ahead();
-        let trace = self.run.trace();
-        let names = self.run.names();
+        let trace = self.run().trace();
+        let names = self.run().names();
         let matches = |id: &RecordId| {
             let record = trace.record(*id);
             let name = names.get(usize::from(record.node)).map(String::as_str);
             record.kind == kind && (process.is_none() || name == process)
         };
         trace.ids().filter(matches).nth(n)
-    }
-
-    /// The view settings. Always: `l` clock labels, `a` axis, `w` window, `f` follow, `h` hidden
-    /// kinds. Unless default: `pace`, `d` direction, `o` lane order, `c` collapsed lanes, `g`
-    /// toggled groups, `r` detail, `q` search, `i` selection.
-    pub fn view_settings(&self) -> ViewSettings {
-        let labels = name_of(&CLOCK_LABEL_NAMES, self.detail.clock_labels());
-        let axis = name_of(&AXIS_NAMES, self.viewport.axis());
-        let mut pairs = vec![
-            ("l", labels.to_string()),
-            ("a", axis.to_string()),
-            (
-                "w",
-                if self.viewport.window() == self.viewport.default_window(&self.run) {
-                    DEFAULT_WINDOW.into()
-                } else {
-                    format!("{},{}", self.viewport.window().0, self.viewport.window().1)
-                },
-            ),
-            ("f", u8::from(self.viewport.follows_cursor()).to_string()),
-            ("h", self.detail.hidden_kinds().join(",")),
-        ];
-
-        let selected: Vec<String> = self
-            .selection
-            .selected()
-            .iter()
-            .flatten()
-            .map(u32::to_string)
-            .collect();
-        let optional = [
-            (
-                "pace",
-                if self.playback.pace() == 1.0 {
-                    String::new()
-                } else {
-                    self.playback.pace().to_string()
-                },
-            ),
-            (
-                "d",
-                if self.lane_settings.orientation() == Orientation::Down {
-                    "down".into()
-                } else {
-                    String::new()
-                },
-            ),
-            ("o", format_lanes(self.lane_settings.order())),
-            ("c", format_lanes(self.lane_settings.collapsed())),
-            ("g", format_lanes(self.lane_settings.toggled_groups())),
-            ("r", self.detail_setting().into()),
-            (
-                "q",
-                self.search
-                    .as_ref()
-                    .map_or_else(String::new, |f| f.text().into()),
-            ),
-            (SELECTION_KEY, selected.join(",")),
-        ];
-        pairs.extend(optional.into_iter().filter(|(_, value)| !value.is_empty()));
-        pairs
-            .into_iter()
-            .map(|(key, value)| (key.to_string(), value))
-            .collect()
     }
 
     /// Applies view settings. Skips invalid ones and returns a warning that lists them.
@@ -333,18 +379,21 @@ impl Session {
         // Links of released versions may give a window without an axis. Such a window is in the
         // units of the default view's axis, so switch to that.
         if value("a").is_none() && has_own_window {
-            self.viewport.set_axis(self.viewport.default_view().axis);
+            let viewport = &mut self.view_mut().viewport;
+            viewport.set_axis(viewport.default_view().axis);
         }
         let is_valid = SETTING_PARSERS.map(|(key, apply)| apply(self, value(key)));
         // Links of released versions may be zoomed in without giving a level of detail. Show the
         // summary then, because an overview might hide the messages that the link is about.
         let is_zoomed = value("f") == Some("0") && has_own_window;
         if value("r").is_none() && is_zoomed {
-            self.detail.choose_level(Some(DetailLevel::Summary));
+            self.view_mut()
+                .detail
+                .choose_level(Some(DetailLevel::Summary));
         }
         self.update_framing();
         // The default window may be narrower than on the sender's screen, and so miss the cursor.
-        if value("w") == Some(DEFAULT_WINDOW) && !self.viewport.contains(self.cursor_units()) {
+        if value("w") == Some(DEFAULT_WINDOW) && !self.view.viewport.contains(self.cursor_units()) {
             self.keep_cursor_in_view();
         }
         let invalid = SETTING_PARSERS
@@ -362,177 +411,144 @@ impl Session {
             invalid.join(", ")
         ))
     }
+}
 
-    fn apply_labels_setting(&mut self, value: Option<&str>) -> bool {
-        let parsed = parse_name(&CLOCK_LABEL_NAMES, value);
-        let parsed =
-            parsed.filter(|l| *l != ClockLabels::Own || self.lab().spec().own_clock.is_some());
-        self.detail
-            .set_clock_labels(parsed.unwrap_or(self.detail.clock_labels()));
-        parsed.is_some() || value.is_none()
+fn apply_labels_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    let parsed = parse_name(&CLOCK_LABEL_NAMES, value);
+    let parsed = parsed.filter(|l| *l != ClockLabels::Own || s.lab().spec().own_clock.is_some());
+    if let Some(labels) = parsed {
+        s.view_mut().detail.set_clock_labels(labels);
     }
+    parsed.is_some() || value.is_none()
+}
 
-    fn apply_axis_setting(&mut self, value: Option<&str>) -> bool {
-        let parsed = parse_name(&AXIS_NAMES, value);
-        if let Some(axis) = parsed.filter(|axis| *axis != self.viewport.axis()) {
-            self.viewport.set_axis(axis);
-            self.viewport.reset_window(&self.run);
-        }
-        parsed.is_some() || value.is_none()
+fn apply_axis_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    let parsed = parse_name(&AXIS_NAMES, value);
+    if let Some(axis) = parsed.filter(|axis| *axis != s.view.viewport.axis()) {
+        s.view_mut().viewport.set_axis(axis);
+        s.reset_window();
     }
+    parsed.is_some() || value.is_none()
+}
 
-    /// Older links give simulated seconds per real second.
-    fn apply_speed_setting(&mut self, value: Option<&str>) -> bool {
-        let parsed = value.and_then(|p| SPEEDS.get(p.parse::<usize>().ok()?));
-        if let Some(speed) = parsed {
-            self.playback.set_speed(*speed);
-        }
-        parsed.is_some() || value.is_none()
+/// Older links give simulated seconds per real second.
+fn apply_speed_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    let parsed = value.and_then(|p| SPEEDS.get(p.parse::<usize>().ok()?));
+    if let Some(speed) = parsed {
+        s.player_mut().playback.set_speed(*speed);
     }
+    parsed.is_some() || value.is_none()
+}
 
-    fn apply_pace_setting(&mut self, value: Option<&str>) -> bool {
-        let parsed = value
-            .and_then(|pace| pace.parse::<f64>().ok())
-            .filter(|pace| *pace > 0.0);
-        self.playback
-            .set_pace(parsed.unwrap_or(self.playback.pace()));
-        parsed.is_some() || value.is_none()
+fn apply_pace_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    let parsed = value
+        .and_then(|pace| pace.parse::<f64>().ok())
+        .filter(|pace| *pace > 0.0);
+    if let Some(pace) = parsed {
+        s.player_mut().playback.set_pace(pace);
     }
+    parsed.is_some() || value.is_none()
+}
 
-    fn apply_window_setting(&mut self, value: Option<&str>) -> bool {
-        if value == Some(DEFAULT_WINDOW) {
-            self.viewport.reset_window(&self.run);
-            return true;
-        }
-        let edge = |text: &str| {
-            text.parse::<f64>()
-                .ok()
-                .filter(|e| e.abs() <= WINDOW_EDGE_MAX)
-        };
-        let edges = value
-            .and_then(|w| w.split_once(','))
-            .and_then(|(a, b)| Some((edge(a)?, edge(b)?)));
-        let parsed = edges.filter(|(from, to)| to - from >= WINDOW_SPAN_MIN);
-        if let Some(window) = parsed {
-            self.viewport.restore_window(window);
-        }
-        parsed.is_some() || value.is_none()
+fn apply_hidden_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    let Some(names) = value else { return true };
+    s.cursor().update_index();
+    let (view, document) = s.view_and_document();
+    view.detail
+        .set_hidden_kinds(document.run(), document.index(), names);
+    names
+        .split(',')
+        .all(|name| name.is_empty() || s.view.detail.hidden_kinds().contains(&name))
+}
+
+fn apply_window_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    if value == Some(DEFAULT_WINDOW) {
+        s.reset_window();
+        return true;
     }
-
-    fn apply_follow_setting(&mut self, value: Option<&str>) -> bool {
-        self.viewport.set_follows_cursor(value != Some("0"));
-        value.is_none_or(|f| f == "0" || f == "1")
+    let edge = |text: &str| {
+        text.parse::<f64>()
+            .ok()
+            .filter(|e| e.abs() <= WINDOW_EDGE_MAX)
+    };
+    let edges = value
+        .and_then(|w| w.split_once(','))
+        .and_then(|(a, b)| Some((edge(a)?, edge(b)?)));
+    let parsed = edges.filter(|(from, to)| to - from >= WINDOW_SPAN_MIN);
+    if let Some(window) = parsed {
+        s.view_mut().viewport.restore_window(window);
     }
+    parsed.is_some() || value.is_none()
+}
 
-    fn apply_direction_setting(&mut self, value: Option<&str>) -> bool {
-        self.lane_settings
-            .set_orientation(if value == Some("down") {
-                Orientation::Down
-            } else {
-                Orientation::Right
-            });
-        value.is_none_or(|d| d == "down" || d == "right")
-    }
+fn apply_follow_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    s.view_mut().viewport.set_follows_cursor(value != Some("0"));
+    value.is_none_or(|f| f == "0" || f == "1")
+}
 
-    fn apply_order_setting(&mut self, value: Option<&str>) -> bool {
-        let (first, is_valid) = self.parse_lanes(value);
-        self.lane_settings.set_order(Vec::new());
-        if !first.is_empty() {
-            self.set_lane_order(lane_order(self.run.names().len(), &first));
-        }
-        is_valid
-    }
-
-    fn apply_collapsed_setting(&mut self, value: Option<&str>) -> bool {
-        let (collapsed, is_valid) = self.parse_lanes(value);
-        self.lane_settings.set_collapsed(collapsed);
-        is_valid
-    }
-
-    fn apply_groups_setting(&mut self, value: Option<&str>) -> bool {
-        let (toggled, is_valid) = self.parse_lanes(value);
-        self.lane_settings.set_toggled_groups(toggled);
-        is_valid
-    }
-
-    fn apply_search_setting(&mut self, value: Option<&str>) -> bool {
-        // Every query counts as valid here, because the search field shows its own errors.
-        self.start_search(value.unwrap_or_default().into());
-        self.refresh_tools();
-        true
-    }
-
-    fn apply_detail_setting(&mut self, value: Option<&str>) -> bool {
-        let parsed = parse_name(&DETAIL_NAMES, value);
-        self.detail
-            .choose_level(parsed.unwrap_or(Some(DetailLevel::default())));
-        parsed.is_some() || value.is_none()
-    }
-
-    /// The value of `r`, or an empty text to leave it out. A zoomed view always gets one, because
-    /// it would otherwise be read as a link of a released version.
-    fn detail_setting(&self) -> &'static str {
-        let is_default = self.detail.chosen_level() == Some(DetailLevel::Automatic)
-            && !self.viewport.is_zoomed();
-        if is_default {
-            ""
+fn apply_direction_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    s.view_mut()
+        .lane_settings
+        .set_orientation(if value == Some("down") {
+            Orientation::Down
         } else {
-            name_of(&DETAIL_NAMES, self.detail.chosen_level())
-        }
-    }
+            Orientation::Right
+        });
+    value.is_none_or(|d| d == "down" || d == "right")
+}
 
-    /// Selects one or two events by id, ignoring unknown ids.
-    fn apply_selection_setting(&mut self, value: Option<&str>) -> bool {
-        let Some(value) = value else { return true };
-        let ids: Vec<Option<RecordId>> = value.split(',').map(|id| id.parse().ok()).collect();
-        let existing_id = |index: usize| {
-            ids.get(index)
-                .copied()
-                .flatten()
-                .filter(|&id| id < self.run.trace().len())
-        };
-        self.selection
-            .set_selected(match (existing_id(0), existing_id(1)) {
-                (None, second) => [second, None],
-                both => both.into(),
-            });
-        ids.len() <= 2 && ids.iter().all(Option::is_some)
+fn apply_order_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    let (first, is_valid) = s.parse_lanes(value);
+    s.view_mut().lane_settings.set_order(Vec::new());
+    if !first.is_empty() {
+        s.set_lane_order(lane_order(s.run().names().len(), &first));
     }
+    is_valid
+}
 
-    /// Parses 1-based lane numbers. Also returns whether all are valid and distinct.
-    fn parse_lanes(&self, value: Option<&str>) -> (Vec<NodeId>, bool) {
-        let mut lanes = Vec::new();
-        let mut is_valid = true;
-        for text in value
-            .unwrap_or_default()
-            .split(',')
-            .filter(|text| !text.is_empty())
-        {
-            let lane = text.parse::<NodeId>().ok().and_then(|n| n.checked_sub(1));
-            match lane.filter(|&n| usize::from(n) < self.run.names().len() && !lanes.contains(&n)) {
-                Some(lane) => lanes.push(lane),
-                None => is_valid = false,
-            }
-        }
-        (lanes, is_valid)
-    }
+fn apply_collapsed_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    let (collapsed, is_valid) = s.parse_lanes(value);
+    s.view_mut().lane_settings.set_collapsed(collapsed);
+    is_valid
+}
 
-    fn apply_hidden_setting(&mut self, value: Option<&str>) -> bool {
-        let Some(names) = value else { return true };
-        self.index.update(&self.run);
-        self.detail.set_hidden_kinds(&self.run, &self.index, names);
-        names
-            .split(',')
-            .all(|name| name.is_empty() || self.detail.hidden_kinds().contains(&name))
-    }
+fn apply_groups_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    let (toggled, is_valid) = s.parse_lanes(value);
+    s.view_mut().lane_settings.set_toggled_groups(toggled);
+    is_valid
+}
 
-    pub(super) fn moments(&self) -> Moments<'_> {
-        Moments {
-            run: &self.run,
-            index: &self.index,
-            builtin_id: self.tree.builtin_id,
-        }
-    }
+fn apply_search_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    // Every query counts as valid here, because the search field shows its own errors.
+    s.start_search(value.unwrap_or_default().into());
+    s.refresh_tools();
+    true
+}
+
+fn apply_detail_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    let parsed = parse_name(&DETAIL_NAMES, value);
+    s.view_mut()
+        .detail
+        .choose_level(parsed.unwrap_or(Some(DetailLevel::default())));
+    parsed.is_some() || value.is_none()
+}
+
+/// Selects one or two events by id, ignoring unknown ids.
+fn apply_selection_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    let Some(value) = value else { return true };
+    let ids: Vec<Option<RecordId>> = value.split(',').map(|id| id.parse().ok()).collect();
+    let existing_id = |index: usize| {
+        ids.get(index)
+            .copied()
+            .flatten()
+            .filter(|&id| id < s.run().trace().len())
+    };
+    let selected = match (existing_id(0), existing_id(1)) {
+        (None, second) => [second, None],
+        both => both.into(),
+    };
+    s.view_mut().selection.set_selected(selected);
+    ids.len() <= 2 && ids.iter().all(Option::is_some)
 }
 
 /// Lanes as numbers, counted from 1.

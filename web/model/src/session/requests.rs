@@ -188,7 +188,7 @@ pub(crate) fn offered_request(
     let mut option = request(None)?;
     if let Some((param, server)) = running_server(s, node, operation) {
         option.action = request(Some((param, server.into())))?.action;
-        option.label += &format!(" at {}", s.process_name(server));
+        option.label += &format!(" at {}", s.document.process_name(server));
     }
     Some(option)
 }
@@ -204,7 +204,7 @@ fn running_server(
     let all = 0..s.run().names().len() as NodeId;
     let (running, down): (Vec<NodeId>, Vec<NodeId>) = all
         .filter(|&node| can_name_role(param, s.run().role(node)))
-        .partition(|&node| s.process_status(node.into()) == Status::Up);
+        .partition(|&node| s.document.process_status(node.into()) == Status::Up);
     if running.is_empty() || down.is_empty() {
         return None;
     }
@@ -496,7 +496,7 @@ pub(crate) fn first_recipient(s: &Session, from: NodeId, action: &Action) -> Opt
 /// A copy of the run in which an action has had its immediate effects.
 fn dry_run(s: &Session, action: &Action) -> Run {
     let mut simulated = s.run().fork();
-    let now_us = s.playback.now_us();
+    let now_us = s.player.playback.now_us();
     simulated.apply_action(action.clone(), now_us);
     simulated.seek_time(now_us, DRY_RUN_RECORDS_MAX);
     simulated
@@ -543,9 +543,9 @@ mod tests {
                 .expect("a process") as NodeId
         };
         let checked_label = |option: RequestOption| {
-            let mut s = Session::new(BUILT_IN, s.scenario());
+            let mut s = Session::new(BUILT_IN, s.document.scenario());
             s.apply_action(option.action);
-            assert_eq!(s.refusal(), None, "{}", option.label);
+            assert_eq!(s.document.refusal(), None, "{}", option.label);
             option.label
         };
         options_reaching(&s, node_id(from), node_id(to))
@@ -611,7 +611,7 @@ mod tests {
         ] {
             let text = format!(r#"{{"format":"lightcone/1","lab":"{lab}","until_ms":200}}"#);
             let mut s = Session::new(BUILT_IN, labs::parse(&text).expect("a scenario"));
-            s.seek_time(10_000.0);
+            s.viewer().seek_time(10_000.0);
             let request = options_reaching(&s, from, to).remove(0).action;
             send_along_arrow(
                 &mut s,
@@ -622,8 +622,8 @@ mod tests {
                     arrives_us: Some(43_210),
                 },
             );
-            s.seek_time(200_000.0);
-            let replay = lightcone_engine::run(s.scenario());
+            s.viewer().seek_time(200_000.0);
+            let replay = lightcone_engine::run(s.document.scenario());
             assert_eq!(replay.hash(), s.run().hash(), "{lab}");
             let mut records = replay.trace().records.iter_from(0);
             assert!(
@@ -632,7 +632,7 @@ mod tests {
                 "{lab}"
             );
             s.undo();
-            assert_eq!(s.scenario().acts, []);
+            assert_eq!(s.document.scenario().acts, []);
         }
     }
 }

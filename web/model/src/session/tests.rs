@@ -11,8 +11,7 @@ mod view;
 mod view_settings;
 
 use super::{Session, default_session};
-use lightcone_labs as labs;
-use lightcone_labs::{BUILT_IN, LABS};
+use lightcone_labs::{self as labs, BUILT_IN, LABS};
 use lightcone_trace::frame::ProcessFrame;
 use lightcone_trace::{Action, RecordKind};
 
@@ -22,10 +21,10 @@ fn playing_reaches_the_end_and_stops_there() {
     for _ in 0..100_000 {
         session.tick(0.016);
     }
-    assert!(!session.playback.is_playing() && session.is_at_end());
+    assert!(!session.player.playback.is_playing() && session.is_at_end());
     assert_eq!(
-        session.playback.view_us(),
-        session.run.scenario().until_us as f64
+        session.player.playback.view_us(),
+        session.run().scenario().until_us as f64
     );
 }
 
@@ -37,12 +36,12 @@ fn an_action_at_the_end_plays_until_it_has_an_effect() {
             BUILT_IN,
             labs::parse(&spec.scenarios[0].json()).expect("a scenario"),
         );
-        session.seek_time(session.end_us());
-        session.playback.pause();
+        session.viewer().seek_end();
+        session.player.playback.pause();
         session
             .apply_action_json(action)
             .expect("the action is valid");
-        while session.playback.is_playing() {
+        while session.player.playback.is_playing() {
             session.tick(0.016);
         }
         session
@@ -51,13 +50,13 @@ fn an_action_at_the_end_plays_until_it_has_an_effect() {
         "mesi",
         r#"{"request":{"node":"C1","op":"read","args":{"key":"k9"}}}"#,
     );
-    let trace = caches.run.trace();
+    let trace = caches.run().trace();
     let count_kind = |kind| trace.ids_of(kind).count();
     assert_eq!(
         count_kind(RecordKind::Reply),
         count_kind(RecordKind::Request),
         "the read is answered at {}",
-        caches.playback.view_us()
+        caches.player.playback.view_us()
     );
     let cluster = play_after_action("raft-lock", r#"{"crash":{"node":"S2"}}"#);
     let leads = |process: &ProcessFrame| {
@@ -67,29 +66,29 @@ fn an_action_at_the_end_plays_until_it_has_an_effect() {
             .is_some_and(|band| band.word == "leader")
     };
     assert!(
-        cluster.frame.processes.iter().any(leads),
+        cluster.frame().processes.iter().any(leads),
         "somebody else leads: {:?}",
-        cluster.playback.view_us()
+        cluster.player.playback.view_us()
     );
 }
 
 #[test]
 fn actions_in_the_middle_replay_to_the_same_trace() {
     let mut session = default_session();
-    session.seek_time(60_000.5);
+    session.viewer().seek_time(60_000.5);
     session
         .apply_action_json(r#"{"crash":{"node":"P2"}}"#)
         .expect("the action is valid");
-    session.step(true);
-    session.step(true);
-    session.step(false);
+    session.viewer().step(true);
+    session.viewer().step(true);
+    session.viewer().step(false);
     session
         .apply_action_json(r#"{"request":{"node":"P1","op":"multicast","args":{"message":"x"}}}"#)
         .expect("the action is valid");
-    session.seek_time(400_000.0);
-    let text = session.scenario().to_json();
+    session.viewer().seek_time(400_000.0);
+    let text = session.document.scenario().to_json();
     let replay = lightcone_engine::run(labs::parse(&text).expect("what was saved can be read"));
-    assert_eq!(replay.hash(), session.run.hash());
+    assert_eq!(replay.hash(), session.run().hash());
 }
 
 #[test]
@@ -99,13 +98,13 @@ fn playback_stops_at_the_first_violation() {
         .scenario(spec.switches[0].scenario)
         .expect("the lab and scenario are built in");
     let mut session = Session::new(BUILT_IN, labs::parse(&broken.json()).expect("a scenario"));
-    while session.playback.is_playing() {
+    while session.player.playback.is_playing() {
         session.tick(0.016);
     }
-    let violation = session.run.violations().remove(0);
-    assert_eq!(session.run.position(), violation.id + 1);
+    let violation = session.run().violations().remove(0);
+    assert_eq!(session.run().position(), violation.id + 1);
     assert_eq!(
-        session.selection.selected()[0],
+        session.view.selection.selected()[0],
         violation.events.last().copied()
     );
 }
@@ -116,7 +115,7 @@ fn fewer_processes_keep_the_actions_that_are_still_valid() {
     let smaller = session
         .with_setup("processes", "2")
         .expect("two are enough");
-    assert!(smaller.run.scenario().acts.len() < session.run.scenario().acts.len());
+    assert!(smaller.run().scenario().acts.len() < session.run().scenario().acts.len());
     assert!(session.with_setup("processes", "99").is_err());
 }
 
@@ -127,7 +126,7 @@ fn two_actions_in_a_row_at_the_end_stay_in_one_branch() {
             BUILT_IN,
             labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"),
         );
-        session.seek_time(session.end_us());
+        session.viewer().seek_end();
         for _ in 0..2 {
             let action = session
                 .run()
@@ -142,6 +141,11 @@ fn two_actions_in_a_row_at_the_end_stay_in_one_branch() {
             session.apply_action(action.expect("the scenario has a request"));
             session.tick(0.02);
         }
-        assert_eq!(session.tree().branches().len(), 1, "{}", lab.spec().id);
+        assert_eq!(
+            session.document.tree().branches().len(),
+            1,
+            "{}",
+            lab.spec().id
+        );
     }
 }

@@ -11,7 +11,7 @@ use lightcone_model::features::script::ScriptCommand;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::{KeyTarget, run_link};
 use lightcone_model::persistence::work::Kind;
-use lightcone_model::session::{CompareTarget, DrawnArrow, SessionCommand};
+use lightcone_model::session::{CompareTarget, DrawnArrow, PlayerCommand, ViewCommand};
 use serde_json::json;
 
 #[test]
@@ -20,7 +20,7 @@ fn acting_at_an_earlier_time_creates_a_branch_and_keeps_the_original_run() {
     assert_contains(tab.notice(), "Result at 104 ms: refused: P2 is down");
     assert_contains(tab.notice(), "The original run is kept as “main”.");
     assert_eq!(branch_names(&tab), ["main", CRASH_BRANCH]);
-    assert_eq!(tab.session().tree().current().forked_at_us, 60_000);
+    assert_eq!(tab.session().document.tree().current().forked_at_us, 60_000);
     assert_eq!(records(&tab, "crash").len(), 1);
 
     pause_at_ms(&mut tab, 104.0);
@@ -68,15 +68,15 @@ fn escape_clears_the_selection_before_it_closes_a_comparison() {
     tab.run(Command::Branch(BranchCommand::GoToFirstDifference));
     assert_eq!(shown_ms(&tab), 60.0);
     let crash = record_id(&records(&tab, "crash")[0]);
-    tab.run(SessionCommand::Select(Some(crash)).into());
+    tab.run(ViewCommand::Select(Some(crash)).into());
     tab.press("Escape");
-    assert_eq!(tab.session().selection.selected(), [None; 2]);
+    assert_eq!(tab.session().view.selection.selected(), [None; 2]);
     assert_eq!(
-        tab.session().compared_names().unwrap(),
+        tab.session().document.compared_names().unwrap(),
         [CRASH_BRANCH, "main"]
     );
     tab.press("Escape");
-    assert_eq!(tab.session().compared_names(), None);
+    assert_eq!(tab.session().document.compared_names(), None);
 }
 
 #[test]
@@ -85,7 +85,14 @@ fn a_new_branch_is_identical_to_its_parent_until_an_action_is_added() {
     tab.run(Command::Branch(BranchCommand::ForkAtCursor));
     assert_eq!(branch_names(&tab), ["main", "branch 2"]);
     tab.run(Command::Branch(BranchCommand::Compare(Some(0))));
-    assert_eq!(tab.session().comparison().unwrap().first_difference, None);
+    assert_eq!(
+        tab.session()
+            .document
+            .comparison()
+            .unwrap()
+            .first_difference,
+        None
+    );
     crash(&mut tab, "P1");
     assert_eq!(
         summary(&tab),
@@ -129,7 +136,10 @@ fn the_start_screen_leads_back_to_a_comparison_whose_runs_both_get_new_actions()
     let session = tab.session();
     let caches = TableComparison::new(
         "Caches",
-        [session.panels(), &session.comparison().unwrap().run.views()],
+        [
+            session.document.panels(),
+            &session.document.comparison().unwrap().run.views(),
+        ],
     );
     assert_eq!(caches.cell_texts(0, 0), ["S · 1", "O · 1"]);
     assert_eq!(caches.cell_texts(2, 0), ["S · 1", "S · 1"]);
@@ -159,9 +169,10 @@ fn an_arrow_from_a_crashed_process_sends_nothing_and_creates_no_branch() {
 
 fn summary(tab: &Tab) -> String {
     let s = tab.session();
-    s.comparison()
+    s.document
+        .comparison()
         .unwrap()
-        .summary(&s.compared_names().unwrap())
+        .summary(&s.document.compared_names().unwrap())
 }
 
 fn compare_with_setting(tab: &mut Tab, name: &'static str, json: &str) {
@@ -171,8 +182,8 @@ fn compare_with_setting(tab: &mut Tab, name: &'static str, json: &str) {
 
 fn assert_first_cache(tab: &Tab, line: &str) {
     let s = tab.session();
-    let compared = s.comparison().unwrap().run.views();
-    let caches = TableComparison::new("Caches", [s.panels(), &compared]);
+    let compared = s.document.comparison().unwrap().run.views();
+    let caches = TableComparison::new("Caches", [s.document.panels(), &compared]);
     assert_eq!(caches.cell_texts(0, 0), [line; 2]);
 }
 
@@ -192,7 +203,7 @@ fn the_slower_of_two_compared_runs_finishes_its_last_access() {
         assert_first_cache(&tab, "M · 4");
         assert_contains(&summary(&tab), "C1 goes I→E");
         tab.press("Home");
-        tab.run(SessionCommand::TogglePlay.into());
+        tab.run(PlayerCommand::TogglePlay.into());
         tab.wait_until_paused();
         assert_first_cache(&tab, "M · 4");
     }
@@ -202,7 +213,7 @@ fn the_slower_of_two_compared_runs_finishes_its_last_access() {
 fn a_comparison_opens_with_the_differing_election_spread_over_the_window() {
     let mut tab = Tab::at_start("raft-lock", "first-election");
     compare_with_setting(&mut tab, "prevote", "false");
-    let (from, to) = tab.session().viewport.window();
+    let (from, to) = tab.session().view.viewport.window();
     // From the first timeout to the last vote.
     let election_us = 175_000.0..215_000.0;
     assert!(from < election_us.start && election_us.end < to);
@@ -214,5 +225,5 @@ fn a_comparison_opens_with_the_differing_election_spread_over_the_window() {
          election for term 1 (PreVote: off)."
     );
     tab.run(Command::Branch(BranchCommand::Enter(1)));
-    assert_eq!(tab.session().viewport.window(), (from, to));
+    assert_eq!(tab.session().view.viewport.window(), (from, to));
 }

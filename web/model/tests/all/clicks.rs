@@ -12,7 +12,7 @@ use lightcone_model::features::experiment::ExperimentCommand;
 use lightcone_model::features::script::{ScriptCommand, empty_script};
 use lightcone_model::page::command::Command;
 use lightcone_model::session::requests::{AutomaticRequest, common_options};
-use lightcone_model::session::{DrawCommand, NameTarget, SessionCommand, network_change_name};
+use lightcone_model::session::{DrawCommand, NameTarget, PlayerCommand, network_change_name};
 use serde_json::json;
 
 fn scripted(text: &str) -> Tab {
@@ -41,7 +41,11 @@ fn set_loss(tab: &mut Tab, percent: u32) {
 }
 
 pub(crate) fn replay_from_the_start(tab: &mut Tab) {
-    let (change, name) = tab.session().late_network_change().expect("an offer");
+    let (change, name) = tab
+        .session()
+        .document
+        .late_network_change()
+        .expect("an offer");
     tab.run(Command::ReplayWithNetwork(change, name));
 }
 
@@ -73,7 +77,7 @@ fn a_crash_stays_after_its_event_when_the_script_grows() {
         tab.go_to_end();
         let receives = records(&tab, "receive");
         let delivery = receives.iter().find(|record| record["node"] == "w1");
-        tab.run(SessionCommand::SeekEvent(record_id(delivery.unwrap())).into());
+        tab.run(PlayerCommand::SeekEvent(record_id(delivery.unwrap())).into());
         tab.act(&json!({"crash": {"node": "w1"}}));
         tab.go_to_end();
         assert_contains(&script_text(&tab), "after w1 receive Deliver tea: crash w1");
@@ -99,7 +103,7 @@ fn a_crash_stays_after_its_event_when_the_script_grows() {
 fn isolates_leader(tab: &mut Tab) -> (bool, String) {
     tab.go_to_end();
     let cut = records(tab, "partition").remove(0);
-    tab.run(SessionCommand::SeekEvent(record_id(&cut)).into());
+    tab.run(PlayerCommand::SeekEvent(record_id(&cut)).into());
     let session = tab.session();
     let mut processes = session.frame().processes.iter();
     let leader = processes.find(|process| process.band.is_some_and(|band| band.word == "leader"));
@@ -132,7 +136,7 @@ fn isolating_the_leader_finds_the_leader_of_another_seed() {
 #[test]
 fn replaying_with_loss_moves_the_setting_to_the_start() {
     let mut tab = scripted("P1 send P2\nP2 send P3");
-    assert_eq!(tab.session().late_network_change(), None);
+    assert_eq!(tab.session().document.late_network_change(), None);
     set_loss(&mut tab, 1);
     tab.wait_ms(20_000.0);
     replay_from_the_start(&mut tab);
@@ -142,7 +146,7 @@ fn replaying_with_loss_moves_the_setting_to_the_start() {
         "set network.loss=0.01\nP1 send P2\nP2 send P3"
     );
     assert_eq!(records(&tab, "network").len(), 0);
-    assert_eq!(tab.session().late_network_change(), None);
+    assert_eq!(tab.session().document.late_network_change(), None);
 
     let settings = |tab: &Tab| Caption::of(tab.session().run(), None).settings;
     assert_contains(&settings(&tab), "1% loss. No message was lost.");
@@ -232,7 +236,7 @@ fn a_consumer_without_automatic_acks_gets_the_time_to_send_one() {
     let slower = script_text(&tab).replace("auto_ack=false", "auto_ack=false network.delay=25");
     tab.run(ScriptCommand::Edit(slower).into());
     assert_contains(&tab.session().subtitle(), "“tea” is acknowledged");
-    for step in tab.session().story.steps() {
+    for step in tab.session().view.story.steps() {
         assert!(!step.event.step.says.contains("timeout"), "{step:?}");
     }
 

@@ -6,7 +6,7 @@ use crate::tab::Tab;
 use lightcone_core::spec::ClockLabels;
 use lightcone_model::features::inspector::clock_table::clock_table;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::ViewCommand;
 
 #[test]
 fn the_causal_stores_diagram_and_tables_have_the_same_clocks() {
@@ -25,9 +25,7 @@ fn the_causal_stores_diagram_and_tables_have_the_same_clocks() {
             "{process}"
         );
     }
-    tab.run(Command::Session(SessionCommand::SetClockLabels(
-        ClockLabels::Own,
-    )));
+    tab.run(Command::View(ViewCommand::SetClockLabels(ClockLabels::Own)));
     assert!(draws_text(&tab, "(1,1,0)"));
 }
 
@@ -40,7 +38,7 @@ fn the_note_says_whose_clocks_are_drawn() {
             (ClockLabels::Vector, "The simulator's vector clocks."),
             (ClockLabels::Lamport, "The simulator's Lamport clocks."),
         ] {
-            tab.run(Command::Session(SessionCommand::SetClockLabels(labels)));
+            tab.run(Command::View(ViewCommand::SetClockLabels(labels)));
             assert_contains(&tab.scene().note.text(), title);
         }
     }

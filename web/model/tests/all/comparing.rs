@@ -10,7 +10,7 @@ use lightcone_model::features::export::{
     Destination, ExportCommand, ExportOptions, exportable_views,
 };
 use lightcone_model::features::guide::GuideCommand;
-use lightcone_model::session::{CompareTarget, SessionCommand};
+use lightcone_model::session::{CompareTarget, LiveCommand};
 
 fn mesi_beside_msi() -> Tab {
     let mut tab = Tab::at_end("mesi", "intro");
@@ -41,13 +41,13 @@ fn end_shows_the_last_messages_of_both_runs() {
 fn both_tables_follow_a_live_run() {
     let mut tab = mesi_beside_msi();
     assert!(tab.page.offers_lane_actions());
-    tab.run(SessionCommand::KeepRunning.into());
+    tab.run(LiveCommand::KeepRunning.into());
     tab.perform("C3 write x 9");
     tab.wait_until(|tab| tab.session().awaits_action());
 
     let s = tab.session();
-    let compared = s.comparison().unwrap().run.views();
-    let tables = TableComparison::new("Accesses", [s.panels(), &compared]);
+    let compared = s.document.comparison().unwrap().run.views();
+    let tables = TableComparison::new("Accesses", [s.document.panels(), &compared]);
     let last = tables.rows.len() - 1;
     assert_eq!(tables.rows[last].0, "C3 writes x (2)");
     assert_eq!(tables.current_rows, [Some(last); 2]);

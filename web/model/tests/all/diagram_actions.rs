@@ -4,7 +4,7 @@ use crate::helpers::{empty_run, fields, locate, pause_at_ms, request, textbook};
 use crate::tab::Tab;
 use lightcone_core::trace::{Action, MessageChange, MessageSelector};
 use lightcone_model::page::command::Command;
-use lightcone_model::session::{DrawnArrow, SessionCommand};
+use lightcone_model::session::{DrawnArrow, PlayerCommand};
 use serde_json::json;
 
 fn clocks(tab: &Tab) -> Vec<Vec<u32>> {
@@ -73,7 +73,7 @@ fn a_message_in_transit_is_duplicated_and_delivered_at_once() {
 #[test]
 fn an_arrow_from_an_earlier_time_creates_a_branch_and_plays_past_its_arrival() {
     let mut tab = textbook();
-    tab.run(Command::Session(SessionCommand::SetPace(10.0)));
+    tab.run(Command::Player(PlayerCommand::SetPace(10.0)));
     let arrow = DrawnArrow {
         from: 0,
         to: 1,
@@ -88,7 +88,14 @@ fn an_arrow_from_an_earlier_time_creates_a_branch_and_plays_past_its_arrival() {
         tab.notice(),
         "Result at 70 ms: P2 receives \"hello\" from P1. The original run is kept as “main”."
     );
-    assert!(tab.session().tree().current().name.contains("send"));
+    assert!(
+        tab.session()
+            .document
+            .tree()
+            .current()
+            .name
+            .contains("send")
+    );
     tab.wait_until_paused();
     assert!(tab.session().is_at_end());
 }
@@ -102,7 +109,7 @@ fn a_message_that_has_arrived_is_dropped_in_a_new_branch() {
         tab.notice(),
         "There is only one branch. To create another, go back in time and perform an action."
     );
-    assert!(tab.session().comparison().is_none());
+    assert!(tab.session().document.comparison().is_none());
 
     tab.run(Command::ChangeSentMessage(0, MessageChange::Drop));
     assert!(
@@ -113,17 +120,19 @@ fn a_message_that_has_arrived_is_dropped_in_a_new_branch() {
     );
     assert!(
         tab.session()
+            .document
             .tree()
             .current()
             .name
             .starts_with("drop message \"m1\"")
     );
-    assert!(tab.session().playback.is_playing());
+    assert!(tab.session().player.playback.is_playing());
     tab.go_to_end();
     assert!(!has_arrived(&tab));
 
     let compared_branch = |tab: &Tab| {
         tab.session()
+            .document
             .comparison()
             .map(|comparison| comparison.branch)
     };
@@ -154,7 +163,11 @@ fn a_scenario_saved_with_a_fixed_key_is_still_the_built_in_one() {
     let mut saved = Tab::at_start("mesi", "all-states").scenario();
     saved["setup"]["show"] = json!("user_1");
     assert_eq!(
-        Tab::with_scenario(&saved).session().tree().builtin_id,
+        Tab::with_scenario(&saved)
+            .session()
+            .document
+            .tree()
+            .builtin_id,
         Some("all-states")
     );
 }

@@ -20,11 +20,13 @@ fn address(tab: &mut Tab) -> String {
 fn match_count(tab: &mut Tab) -> usize {
     tab.wait_until(|tab| {
         tab.session()
+            .view
             .search
             .as_ref()
             .is_some_and(|search| !search.is_searching())
     });
     tab.session()
+        .view
         .search
         .as_ref()
         .expect("a search")
@@ -116,11 +118,11 @@ fn keys_zoom_around_the_cursor_without_changing_the_time() {
     pause_at_ms(&mut tab, 60);
     let cursor = tab.session().cursor_fraction();
     let run_width = |tab: &Tab| {
-        tab.session().viewport.fraction_of_time(
+        tab.session().view.viewport.fraction_of_time(
             tab.session().run(),
             tab.session().index(),
             150_000.0,
-        ) - tab.session().viewport.fraction_of_time(
+        ) - tab.session().view.viewport.fraction_of_time(
             tab.session().run(),
             tab.session().index(),
             30_000.0,
@@ -134,7 +136,7 @@ fn keys_zoom_around_the_cursor_without_changing_the_time() {
             (tab.session().cursor_fraction() - cursor).abs() < 0.001,
             "{key}"
         );
-        assert_eq!(tab.session().playback.view_us(), 60_000.0);
+        assert_eq!(tab.session().player.playback.view_us(), 60_000.0);
     }
 }
 
@@ -142,7 +144,7 @@ fn keys_zoom_around_the_cursor_without_changing_the_time() {
 fn keys_pan_follow_the_cursor_and_fit_the_run() {
     let mut tab = textbook();
     pause_at_ms(&mut tab, 60);
-    let whole = tab.session().viewport.window();
+    let whole = tab.session().view.viewport.window();
     tab.press("+");
     for (key, shift) in [("Shift+ArrowRight", -0.1), ("Shift+ArrowLeft", 0.1)] {
         let before = tab.session().cursor_fraction();
@@ -152,16 +154,16 @@ fn keys_pan_follow_the_cursor_and_fit_the_run() {
             "{key}"
         );
     }
-    assert!(tab.session().viewport.is_zoomed());
+    assert!(tab.session().view.viewport.is_zoomed());
     tab.press("f");
-    assert!(!tab.session().viewport.is_zoomed());
-    assert_ne!(tab.session().viewport.window(), whole);
+    assert!(!tab.session().view.viewport.is_zoomed());
+    assert_ne!(tab.session().view.viewport.window(), whole);
     tab.press("+");
     tab.press("0");
     assert_eq!(
         (
-            tab.session().viewport.is_zoomed(),
-            tab.session().viewport.window()
+            tab.session().view.viewport.is_zoomed(),
+            tab.session().view.viewport.window()
         ),
         (false, whole)
     );
@@ -194,6 +196,7 @@ fn a_collapsed_lane_shows_only_the_events_of_steps() {
         let is_collapsed = tab.session().run().trace().record(id).node == 0;
         let is_step = tab
             .session()
+            .view
             .story
             .steps()
             .iter()
@@ -245,7 +248,7 @@ fn a_link_restores_the_direction_the_collapsed_lanes_and_the_search() {
     assert!(address(&mut tab).contains("&d=down&c=2&q=kind:send \"m1\""));
     let mut recipient = Tab::open(&tab.browser.current_url());
     assert_eq!(recipient.scene().orientation, Orientation::Down);
-    assert_eq!(recipient.session().lane_settings.collapsed(), [1]);
+    assert_eq!(recipient.session().view.lane_settings.collapsed(), [1]);
     assert_eq!(match_count(&mut recipient), 1);
 }
 
@@ -278,6 +281,7 @@ fn a_link_with_the_logical_axis_fills_the_width() {
         tab.go_to_end();
         let session = tab.session();
         let start = session
+            .view
             .viewport
             .fraction_of_time(session.run(), session.index(), 0.0);
         let end = session.cursor_fraction();

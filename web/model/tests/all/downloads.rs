@@ -49,7 +49,7 @@ fn the_latest_command_waits_while_the_run_can_still_be_viewed() {
     assert_eq!(
         (
             tab.session().lab().spec().id,
-            tab.session().playback.view_us()
+            tab.session().player.playback.view_us()
         ),
         ("vector-clocks", tab.session().end_us())
     );
@@ -70,8 +70,8 @@ fn an_action_that_waits_for_the_interpreter_keeps_its_time() {
     let mut tab = open_slowly("#lab=program/paxos");
     tab.browser.network.downloaded.replace(vec![Part::PROGRAM]);
     tab.wait_ms(1_000.0);
-    assert!(tab.session().playback.is_playing());
-    let clicked_us = tab.session().playback.view_us() as u64;
+    assert!(tab.session().player.playback.is_playing());
+    let clicked_us = tab.session().player.playback.view_us() as u64;
     tab.act(&json!({ "crash": { "node": "P1" } }));
     tab.wait_ms(1_000.0);
     let crash_us = |tab: &Tab| {

@@ -12,7 +12,7 @@ use lightcone_model::features::script::ScriptCommand;
 use lightcone_model::features::start::WorkCommand;
 use lightcone_model::page::command::Command;
 use lightcone_model::persistence::work::{EarlierVersion, Item, Kind, Replacement};
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::LiveCommand;
 use lightcone_script::experiment::Edit;
 
 const FIRST: &str = "A: a, b send m1, c send m2, d recv m4\nB: e, f recv m2, g send m3\n\
@@ -146,12 +146,19 @@ fn a_removed_section_comes_back_with_its_caption() {
 #[test]
 fn python_is_saved_with_each_keystroke() {
     let mut tab = Tab::open("#lab=program/paxos");
-    let source = tab.session().program().unwrap().source;
+    let source = tab.session().document.program().unwrap().source;
     for typed in ["#", "# mine"] {
         tab.run(ProgramCommand::Type(format!("{source}{typed}")).into());
     }
     tab.reload_at_once();
-    assert!(tab.session().program().unwrap().source.ends_with("# mine"));
+    assert!(
+        tab.session()
+            .document
+            .program()
+            .unwrap()
+            .source
+            .ends_with("# mine")
+    );
     let programs = saved(&tab.browser, Kind::Program);
     assert_eq!(programs.len(), 1);
     assert!(programs[0].body().ends_with("# mine"));
@@ -175,7 +182,7 @@ fn a_link_is_work_only_once_it_is_changed() {
         let mut tab = Tab::open(&format!("{query}#script=P1%20send%20P2&edition=2"));
         tab.go_to_end();
         tab.reload();
-        tab.run(SessionCommand::SendRequests(true).into());
+        tab.run(LiveCommand::SendRequests(true).into());
         tab.wait_ms(5_000.0);
         assert_eq!(saved(&tab.browser, Kind::Run), []);
         assert_eq!(tab.browser.output.borrow().persistence_requests, 0);

@@ -98,7 +98,7 @@ fn every_event_of_every_built_in_scenario_has_a_plain_heading_and_a_reason() {
             let scenario = BUILT_IN.parse(&builtin.json()).unwrap();
             let until_us = scenario.until_us.min(CHECKED_US_MAX);
             let mut s = Session::new(BUILT_IN, scenario);
-            s.seek_time(until_us as f64);
+            s.viewer().seek_time(until_us as f64);
             let run = s.run();
             for id in run.trace().ids().take(CHECKED_RECORDS_MAX) {
                 let heading = event_description(&s, id);

@@ -8,7 +8,7 @@ use lightcone_core::trace::RecordId;
 use lightcone_model::features::inspector::clock_table::clock_table;
 use lightcone_model::features::inspector::event_facts::event_facts;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::ViewCommand;
 use serde_json::json;
 
 fn rows(tab: &Tab, id: RecordId) -> Vec<String> {
@@ -36,7 +36,7 @@ fn the_lists_have_the_users_names_and_cover_the_future() {
     let mut tab = named_run();
     pause_at_ms(&mut tab, 200);
     let f = event_named(&tab, "f");
-    tab.run(Command::Session(SessionCommand::Select(Some(f))));
+    tab.run(Command::View(ViewCommand::Select(Some(f))));
     let expected = [
         "Vector clock: (1, 1, 0)",
         "Lamport clock: 2",
@@ -72,7 +72,7 @@ fn long_lists_count_what_they_leave_out() {
 fn a_question_about_a_relation_hides_the_lists() {
     let tab = Tab::open("#guide=vector-clocks.5");
     assert!(
-        tab.session().question.hides_explanations()
+        tab.session().view.question.hides_explanations()
             && event_facts(&tab.session(), events(&tab)[0]).is_none()
     );
 }
@@ -81,7 +81,7 @@ fn a_question_about_a_relation_hides_the_lists() {
 fn the_clock_table_has_a_lamport_column_with_both_clocks() {
     let mut tab = named_run();
     tab.go_to_end();
-    tab.run(Command::Session(SessionCommand::SetClockLabels(
+    tab.run(Command::View(ViewCommand::SetClockLabels(
         ClockLabels::Both,
     )));
     let table = clock_table(&tab.session());

@@ -6,15 +6,15 @@ use lightcone_core::base::clock::Relation;
 use lightcone_core::trace::RecordId;
 use lightcone_guides::task::TaskVerdict;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::ViewCommand;
 
 fn select(tab: &mut Tab, id: RecordId) {
-    tab.run(Command::Session(SessionCommand::Select(Some(id))));
+    tab.run(Command::View(ViewCommand::Select(Some(id))));
 }
 
 fn compare(tab: &mut Tab, a: RecordId, b: RecordId) {
     select(tab, a);
-    tab.run(Command::Session(SessionCommand::CompareWith(b)));
+    tab.run(Command::View(ViewCommand::CompareWith(b)));
 }
 
 #[test]
@@ -25,11 +25,11 @@ fn selecting_moves_time_backwards_and_forwards_and_pauses() {
         select(&mut tab, id);
         let session = tab.session();
         assert_eq!(
-            (session.frame().event, session.playback.is_playing()),
+            (session.frame().event, session.player.playback.is_playing()),
             (Some(id), false)
         );
         assert_eq!(
-            session.playback.view_us(),
+            session.player.playback.view_us(),
             session.run().trace().record(id).at_us as f64
         );
     }
@@ -43,10 +43,10 @@ fn an_event_stays_selected_until_escape() {
     select(&mut tab, first);
     select(&mut tab, first);
     tab.go_to_end();
-    assert_eq!(tab.session().selection.selected(), [Some(first), None]);
+    assert_eq!(tab.session().view.selection.selected(), [Some(first), None]);
     assert_ne!(*tab.scene(), plain);
     tab.press("Escape");
-    assert_eq!(tab.session().selection.selected(), [None, None]);
+    assert_eq!(tab.session().view.selection.selected(), [None, None]);
     assert_eq!(*tab.scene(), plain);
 }
 
@@ -58,7 +58,7 @@ fn n_and_p_go_from_event_to_event_and_shift_selects_a_second() {
     for (key, index) in [("n", 3), ("n", 4), ("p", 3)] {
         tab.press(key);
         assert_eq!(
-            tab.session().selection.selected(),
+            tab.session().view.selection.selected(),
             [Some(all[index]), None],
             "{key}"
         );
@@ -66,7 +66,7 @@ fn n_and_p_go_from_event_to_event_and_shift_selects_a_second() {
     for (key, index) in [("Shift+N", 4), ("Shift+P", 2)] {
         tab.press(key);
         assert_eq!(
-            tab.session().selection.selected(),
+            tab.session().view.selection.selected(),
             [Some(all[3]), Some(all[index])],
             "{key}"
         );
@@ -89,7 +89,7 @@ fn the_relation_of_each_pair_matches_the_timestamps() {
                 _ => Relation::Concurrent,
             };
             assert_eq!(
-                tab.session().selection.relation(tab.session().run()),
+                tab.session().view.selection.relation(tab.session().run()),
                 Some((a, b, expected))
             );
             assert_eq!(tab.session().frame().event, Some(a));

@@ -6,13 +6,13 @@ use lightcone_export::ExportFormat;
 use lightcone_export::picture::source::{attach, attach_to_svg};
 use lightcone_model::features::export::{ExportCommand, ExportOptions, ExportRange, QuickExport};
 use lightcone_model::page::command::Command;
-use lightcone_model::session::{SessionCommand, ViewCommand};
+use lightcone_model::session::{PlayerCommand, ViewCommand};
 use serde_json::{Value, json};
 
 /// A run that differs from every built-in scenario.
 fn changed_run(action: &Value) -> Tab {
     let mut tab = Tab::at_end("vector-clocks", "textbook");
-    tab.run(Command::Session(SessionCommand::SeekEvent(12)));
+    tab.run(Command::Player(PlayerCommand::SeekEvent(12)));
     tab.act(action);
     tab.go_to_end();
     tab
@@ -67,7 +67,7 @@ fn a_figure_may_contain_a_script() {
         "figure.svg",
         attach_to_svg("<svg><defs></defs></svg>".into(), Some(script)),
     );
-    assert_eq!(tab.session().scenario().script(), Some(script));
+    assert_eq!(tab.session().document.scenario().script(), Some(script));
     tab.go_to_end();
     assert_eq!(hash_of_file("script.txt", script), tab.hash());
 }
@@ -99,7 +99,7 @@ fn whole_run_on_and_off_leaves_the_export_as_it_was() {
     let before = export(&mut tab, options);
     for is_overview in [true, false] {
         tab.run(ViewCommand::ToggleOverview.into());
-        assert_eq!(tab.session().viewport.is_overview(), is_overview);
+        assert_eq!(tab.session().view.viewport.is_overview(), is_overview);
     }
     assert_eq!(export(&mut tab, options), before);
 }

@@ -84,7 +84,10 @@ fn complete_guide(name: &str) -> Vec<String> {
                 tab.session().run().position(),
                 "{context}: shows the future"
             );
-            assert!(tab.session().question.hides_explanations(), "{context}");
+            assert!(
+                tab.session().view.question.hides_explanations(),
+                "{context}"
+            );
             tab.run(Command::Guide(GuideCommand::Answer(answer.correct_input())));
             assert_eq!(
                 player(&tab).progress[step].status,
@@ -198,7 +201,7 @@ fn a_guide_circles_events_until_it_is_closed() {
 #[test]
 fn the_user_can_return_to_the_guide_after_exploring() {
     let mut tab = Tab::open("#guide=vector-clocks.4");
-    let state = |tab: &Tab| (tab.hash(), tab.session().playback.view_us());
+    let state = |tab: &Tab| (tab.hash(), tab.session().player.playback.view_us());
     let before = state(&tab);
     let other_lab = labs::find("total-order").expect("the lab exists").spec();
     for detour in [
@@ -387,7 +390,7 @@ fn a_question_shows_the_message_that_it_is_about_and_hides_the_title() {
         let s = tab.session();
         let scene = tab.scene();
         let mut in_flight = scene.arrows.iter().filter(|arrow| arrow.in_flight);
-        let target = |message| s.process_name(s.run().trace().message(message).to);
+        let target = |message| s.document.process_name(s.run().trace().message(message).to);
         assert!(
             in_flight.any(|arrow| target(arrow.message) == receiver),
             "{step}"

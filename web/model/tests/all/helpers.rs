@@ -9,7 +9,7 @@ use lightcone_export::table::TextTable;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::run_link;
 use lightcone_model::persistence::work::{Item, Kind, WorkStore};
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::PlayerCommand;
 use serde_json::{Value, json};
 use std::rc::Rc;
 
@@ -39,7 +39,7 @@ pub(crate) fn choose_scenario(tab: &mut Tab, lab: &str, scenario: &'static str) 
 }
 
 pub(crate) fn shown_ms(tab: &Tab) -> f64 {
-    tab.session().playback.view_us() / 1000.0
+    tab.session().player.playback.view_us() / 1000.0
 }
 
 pub(crate) fn records(tab: &Tab, kind: &str) -> Vec<Value> {
@@ -58,11 +58,11 @@ pub(crate) fn record_ms(record: &Value) -> f64 {
 }
 
 pub(crate) fn action_count(tab: &Tab) -> usize {
-    tab.session().scenario().acts.len()
+    tab.session().document.scenario().acts.len()
 }
 
 pub(crate) fn user_actions(tab: &Tab) -> Vec<String> {
-    let rows = tab.session().action_rows();
+    let rows = tab.session().document.action_rows();
     rows.into_iter()
         .filter(|row| row.is_user_added)
         .map(|row| row.label)
@@ -71,6 +71,7 @@ pub(crate) fn user_actions(tab: &Tab) -> Vec<String> {
 
 pub(crate) fn branch_names(tab: &Tab) -> Vec<String> {
     tab.session()
+        .document
         .tree()
         .rows()
         .iter()
@@ -79,7 +80,7 @@ pub(crate) fn branch_names(tab: &Tab) -> Vec<String> {
 }
 
 pub(crate) fn current_branch(tab: &Tab) -> String {
-    tab.session().tree().current().name.clone()
+    tab.session().document.tree().current().name.clone()
 }
 
 #[track_caller]
@@ -95,10 +96,10 @@ pub(crate) fn empty_run() -> Tab {
 }
 
 pub(crate) fn pause_at_ms(tab: &mut Tab, ms: impl Into<f64>) {
-    if tab.session().playback.is_playing() {
-        tab.run(Command::Session(SessionCommand::TogglePlay));
+    if tab.session().player.playback.is_playing() {
+        tab.run(Command::Player(PlayerCommand::TogglePlay));
     }
-    tab.run(Command::Session(SessionCommand::Seek(ms.into() * 1000.0)));
+    tab.run(Command::Player(PlayerCommand::Seek(ms.into() * 1000.0)));
     tab.wait_until(|tab| tab.page.progress().is_none());
 }
 
@@ -150,6 +151,7 @@ pub(crate) fn locate(tab: &Tab, id: RecordId) -> Option<Point> {
 #[track_caller]
 pub(crate) fn view_table(tab: &Tab, title: &str) -> TextTable {
     tab.session()
+        .document
         .panels()
         .iter()
         .find(|panel| panel.title() == title)

@@ -152,7 +152,7 @@ fn a_long_history_opens_at_its_violation_and_keys_leave_the_run_alone() {
     tab.press(".");
     assert!(shows_violation(&tab));
     tab.press(" ");
-    assert!(!tab.session().playback.is_playing());
+    assert!(!tab.session().player.playback.is_playing());
     tab.follow_link("#lab=mesi");
     tab.reload();
     assert_eq!(tab.page.imported_kind(), None);

@@ -204,10 +204,10 @@ fn switching_to_a_lab_without_histories_closes_the_history_tool() {
 #[test]
 fn opening_a_history_shows_it_and_pauses_the_run() {
     let mut tab = Tab::open("#lab=vector-clocks");
-    assert!(tab.session().playback.is_playing());
+    assert!(tab.session().player.playback.is_playing());
     tab.open_file("small.edn", HISTORY);
     assert_eq!(tab.page.imported_kind(), Some(ImportedKind::History));
-    assert!(!tab.session().playback.is_playing());
+    assert!(!tab.session().player.playback.is_playing());
 }
 
 #[test]

@@ -2,8 +2,7 @@
 
 use crate::helpers::{assert_contains, pause_at_ms};
 use crate::tab::Tab;
-use lightcone_analysis::time_series;
-use lightcone_analysis::time_series::Chart;
+use lightcone_analysis::time_series::{self, Chart};
 use lightcone_core::trace::frame::{Highlight, Panel};
 use lightcone_model::features::export::QuickExport;
 use lightcone_model::page::command::Command;
@@ -16,6 +15,7 @@ pub(crate) fn open_at(lab: &str, scenario: &str, ms: u32) -> Tab {
 
 pub(crate) fn view(tab: &Tab, title: &str) -> Panel {
     tab.session()
+        .document
         .panels()
         .iter()
         .find(|panel| panel.title() == title)

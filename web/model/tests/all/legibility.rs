@@ -20,7 +20,7 @@ use lightcone_figures::{ViewId, ViewSource};
 use lightcone_model::features::guide::GuideCommand;
 use lightcone_model::features::start::thumbnail::lay_out_first_scenario;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::{PlayerCommand, ViewCommand};
 
 /// The diagram on a phone, on a laptop beside the script, and on a laptop above a tool.
 const SIZES: [(f64, f64); 3] = [(390.0, 280.0), (620.0, 280.0), (970.0, 130.0)];
@@ -115,13 +115,13 @@ impl Flaws {
     fn check_run(&mut self, name: &str, mut tab: Tab) {
         tab.go_to_end();
         self.check(name, &tab.scene());
-        let step_count = tab.session().story.steps().len();
+        let step_count = tab.session().view.story.steps().len();
         for step in (1..=step_count).rev().take(4) {
-            tab.run(SessionCommand::SeekStep { forward: false }.into());
+            tab.run(PlayerCommand::SeekStep { forward: false }.into());
             self.check(&format!("{name}, step {step}"), &tab.scene());
         }
         tab.go_to_end();
-        tab.run(SessionCommand::Fit.into());
+        tab.run(ViewCommand::Fit.into());
         self.check(&format!("{name}, fitted"), &tab.scene());
     }
 
@@ -290,7 +290,7 @@ fn the_frames_of_open_steps_stay_apart() {
 fn a_phone_shows_the_transactions_and_states_of_a_whole_run() {
     let mut tab = open("#lab=mesi", SIZES[0]);
     tab.go_to_end();
-    tab.run(SessionCommand::Fit.into());
+    tab.run(ViewCommand::Fit.into());
     let scene = tab.scene();
 
     let words_on = |lane: usize| {

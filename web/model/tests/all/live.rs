@@ -18,7 +18,7 @@ use lightcone_model::page::command::{Command, MenuTarget};
 use lightcone_model::page::platform::Platform;
 use lightcone_model::persistence::share_link::{Link, LinkTarget};
 use lightcone_model::session::requests::Subjects;
-use lightcone_model::session::{LIVE_RECORDS_MAX, SessionCommand, ViewCommand};
+use lightcone_model::session::{LIVE_RECORDS_MAX, LiveCommand, PlayerCommand, ViewCommand};
 use lightcone_spec::LinkChange;
 use lightcone_trace::NodeId;
 use serde_json::json;
@@ -35,11 +35,11 @@ fn live(lab: &str) -> Tab {
 }
 
 fn is_live(tab: &Tab) -> bool {
-    tab.session().playback.is_live()
+    tab.session().player.playback.is_live()
 }
 
 fn set_pace(tab: &mut Tab, pace: f64) {
-    tab.run(SessionCommand::SetPace(pace).into());
+    tab.run(PlayerCommand::SetPace(pace).into());
 }
 
 fn buttons(tab: &Tab) -> Vec<(String, Command)> {
@@ -119,7 +119,14 @@ fn twenty_actions_keep_every_lab_live_and_its_link_gives_the_same_hash() {
         assert_eq!(branch_names(&tab).len(), 1, "{lab}");
         // A pause writes all steps again.
         let starts = |tab: &Tab| {
-            Vec::from_iter(tab.session().story.steps().iter().map(|step| step.event.id))
+            Vec::from_iter(
+                tab.session()
+                    .view
+                    .story
+                    .steps()
+                    .iter()
+                    .map(|step| step.event.id),
+            )
         };
         let live_starts = starts(&tab);
         let live_subtitle = tab.session().subtitle();
@@ -268,7 +275,7 @@ fn a_slider_applies_from_now_and_offers_a_replay() {
     assert_eq!(records(&tab, "network").len(), 1);
     replay_from_the_start(&mut tab);
     assert!(shown_ms(&tab) < before);
-    assert_eq!(tab.session().scenario().network.loss_ppm, 100_000);
+    assert_eq!(tab.session().document.scenario().network.loss_ppm, 100_000);
     assert_eq!(action_count(&tab), 0);
 }
 
@@ -295,7 +302,7 @@ fn a_link_starts_every_lab_and_a_program_live_with_requests() {
 fn a_script_gets_the_actions_of_a_live_run() {
     let mut tab = Tab::open("");
     tab.paste("lab raft-lock\n# Mine\nclient_A acquire a\n");
-    tab.run(SessionCommand::KeepRunning.into());
+    tab.run(LiveCommand::KeepRunning.into());
     tab.wait_ms(1_000.0);
     click(&mut tab, "Release at client_A");
     tab.wait_ms(1_000.0);
@@ -353,9 +360,9 @@ fn back_to_now_returns_to_a_live_cursor() {
         click(&mut tab, name);
     }
     tab.wait_until(|tab| tab.session().awaits_action());
-    tab.run(SessionCommand::Pan(-1.0).into());
-    assert!(tab.session().viewport.is_zoomed());
-    tab.run(SessionCommand::FollowCursor.into());
+    tab.run(ViewCommand::Pan(-1.0).into());
+    assert!(tab.session().view.viewport.is_zoomed());
+    tab.run(ViewCommand::FollowCursor.into());
     assert!(is_live(&tab));
     assert!((0.6..=1.0).contains(&tab.session().cursor_fraction()));
 }
@@ -366,7 +373,7 @@ fn an_action_in_the_past_makes_a_branch_that_stays_live() {
     tab.wait_until(|tab| shown_ms(tab) > 240.0);
     click(&mut tab, "Acquire at client_A");
     tab.wait_until(|tab| shown_ms(tab) > 320.0);
-    tab.run(SessionCommand::Seek(218_000.0).into());
+    tab.run(PlayerCommand::Seek(218_000.0).into());
     click(&mut tab, "Crash S1");
     tab.wait_until(|tab| tab.session().subtitle().contains("leads in term"));
     assert!(is_live(&tab));
@@ -462,8 +469,8 @@ fn the_line_of_now_crosses_no_text_and_bands_end_near_it() {
 
     // With time to scale, much of the window lies in the future.
     let mut tab = Tab::at_start("raft-lock", "intro-clients");
-    tab.run(SessionCommand::SetAxis(Axis::Time).into());
-    tab.run(SessionCommand::Seek(100_000.0).into());
+    tab.run(ViewCommand::SetAxis(Axis::Time).into());
+    tab.run(PlayerCommand::Seek(100_000.0).into());
     let scene = tab.scene();
     let (now_x, _) = scene.items.iter().find_map(piece_of_now).unwrap();
     let band_ends = scene.items.iter().filter_map(|item| match &item.shape {
@@ -545,7 +552,7 @@ fn a_violation_stops_a_live_run() {
         &json!({"format": "lightcone/1", "lab": "mesi", "setup": setup, "until_ms": 10}),
     );
     set_pace(&mut tab, 10.0);
-    tab.run(SessionCommand::SendRequests(true).into());
+    tab.run(LiveCommand::SendRequests(true).into());
     tab.wait_until_paused();
     assert_contains(tab.notice(), "is violated");
     let stopped_ms = shown_ms(&tab);
@@ -570,7 +577,7 @@ fn whole_run_gives_the_overview_and_keep_running_returns() {
     click(&mut tab, "Acquire at client_B");
     tab.wait_until(|tab| tab.session().subtitle().contains("waits for"));
     tab.run(ViewCommand::ToggleOverview.into());
-    assert!(tab.session().viewport.is_overview());
+    assert!(tab.session().view.viewport.is_overview());
     tab.press(" ");
     assert!(is_live(&tab) && tab.session().has_timeline());
 }
@@ -606,7 +613,8 @@ fn requests_offer_the_runs_own_subjects_and_a_new_one() {
         ("zk-lock", &["/lock"], "/lock2"),
         ("mesi", &["x"], "y"),
     ] {
-        let subjects = Subjects::of(&Tab::at_start(lab, "intro").session().scenario()).unwrap();
+        let subjects =
+            Subjects::of(&Tab::at_start(lab, "intro").session().document.scenario()).unwrap();
         assert_eq!(subjects.known, known);
         assert_eq!(subjects.unused, unused);
     }
@@ -647,10 +655,10 @@ fn do_anything(tab: &mut Tab, bits: u64) {
             let mut offered = buttons(tab);
             offered.swap_remove(pick % offered.len()).1
         }
-        5..8 => SessionCommand::KeepRunning.into(),
-        8 => SessionCommand::Seek(earlier_us).into(),
-        9 => SessionCommand::SendRequests(pick.is_multiple_of(2)).into(),
-        10 => SessionCommand::SetAxis([Axis::Story, Axis::Story, Axis::Time][pick % 3]).into(),
+        5..8 => LiveCommand::KeepRunning.into(),
+        8 => PlayerCommand::Seek(earlier_us).into(),
+        9 => LiveCommand::SendRequests(pick.is_multiple_of(2)).into(),
+        10 => ViewCommand::SetAxis([Axis::Story, Axis::Story, Axis::Time][pick % 3]).into(),
         11 => ViewCommand::SetOrientation([Orientation::Right, Orientation::Down][pick % 2]).into(),
         _ => return tab.press(keys[pick % keys.len()]),
     };
@@ -667,13 +675,13 @@ fn any_mix_of_commands_leaves_a_run_that_replays() {
             do_anything(&mut tab, random_u64(seed, Purpose::Workload, 0, 0, turn));
             tab.wait_ms(250.0);
             assert!(!words(&tab).is_empty(), "seed {seed}, turn {turn}");
-            let (from, to) = tab.session().viewport.window();
+            let (from, to) = tab.session().view.viewport.window();
             assert!(shown_ms(&tab) < 600_000.0, "seed {seed}, turn {turn}");
             assert!(from < to, "seed {seed}, turn {turn}");
         }
         tab.go_to_end();
         assert_eq!(
-            lightcone_engine::run(tab.session().scenario()).hash(),
+            lightcone_engine::run(tab.session().document.scenario()).hash(),
             tab.hash(),
             "seed {seed}"
         );

@@ -15,7 +15,7 @@ fn generate(tab: &mut Tab, index: usize) -> String {
     tab.run(Command::GenerateLoad(index));
     let notice = tab.notice().to_string();
     assert!(!tab.page.notices.is_error(), "{notice}");
-    assert!(tab.session().playback.is_playing());
+    assert!(tab.session().player.playback.is_playing());
     assert_eq!(tab.page.shown_tool(), Some(Tool::Metrics));
     tab.go_to_end();
     notice

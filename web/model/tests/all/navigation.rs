@@ -42,7 +42,7 @@ fn an_invalid_link_shows_a_short_error_and_plays_the_first_scenario() {
         assert!(tab.page.notices.is_error(), "{link}");
         assert_eq!(tab.session().title(), "The textbook example", "{link}");
         assert!(
-            tab.session().playback.is_playing() && !tab.page.on_start_screen,
+            tab.session().player.playback.is_playing() && !tab.page.on_start_screen,
             "{link}"
         );
     }
@@ -90,7 +90,7 @@ fn a_link_selects_a_moment_by_text_id_or_number_and_reports_unknown_ones() {
     for (moment, ms) in [("S1%20crashes", 400.0), ("crash.S1.1", 400.0), ("1", 10.0)] {
         let tab = Tab::open(&format!("{LEADER_CRASH}&moment={moment}"));
         assert_eq!(shown_ms(&tab), ms, "{moment}");
-        assert!(!tab.session().playback.is_playing(), "{moment}");
+        assert!(!tab.session().player.playback.is_playing(), "{moment}");
     }
     let tab = Tab::open(&format!("{LEADER_CRASH}&moment=coffee"));
     assert_contains(tab.notice(), "There is no moment “coffee”");

@@ -8,7 +8,7 @@ use lightcone_model::features::actions::faults::{FaultOption, partition_options,
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::page::command::Command;
 use lightcone_model::session::descriptions::event_table;
-use lightcone_model::session::{Session, SessionCommand};
+use lightcone_model::session::{PlayerCommand, Session};
 use serde_json::json;
 
 #[track_caller]
@@ -79,8 +79,8 @@ fn at_the_end_a_network_setting_replays_the_run_as_a_branch() {
         tab.run(Command::SetNetwork(change, name.into()));
         assert_eq!(
             (
-                tab.session().playback.view_us(),
-                tab.session().playback.is_playing()
+                tab.session().player.playback.view_us(),
+                tab.session().player.playback.is_playing()
             ),
             (0.0, true)
         );
@@ -89,7 +89,7 @@ fn at_the_end_a_network_setting_replays_the_run_as_a_branch() {
             tab.notice(),
             format!("{effect} The original run is kept as “main”.")
         );
-        assert_eq!(tab.session().tree().current().name, name);
+        assert_eq!(tab.session().document.tree().current().name, name);
         tab.go_to_end();
         let transits = transits_us(&tab);
         assert_eq!(transits.len(), arrivals);
@@ -111,7 +111,7 @@ fn in_the_middle_a_network_setting_applies_from_then_on() {
         pause_at_ms(&mut tab, 60);
         let before = tab.trace();
         tab.run(Command::SetNetwork(change, "a worse network".into()));
-        assert_eq!(tab.session().playback.view_us(), 60_000.0);
+        assert_eq!(tab.session().player.playback.view_us(), 60_000.0);
         tab.go_to_end();
         assert_eq!(tab.trace()[..before.len()], before);
         assert_eq!(fields(&tab, "network", "at_us"), [60_000]);
@@ -186,10 +186,10 @@ fn only_the_isolated_process_is_cut_off_until_the_partition_heals() {
 #[test]
 fn isolating_the_leader_plays_beyond_the_scenarios_end_to_a_new_leader() {
     let mut tab = after_election();
-    tab.run(Command::Session(SessionCommand::SetPace(f64::INFINITY)));
+    tab.run(Command::Player(PlayerCommand::SetPace(f64::INFINITY)));
     choose(&mut tab, partition_options, "Isolate leader");
     tab.wait_until_paused();
-    assert!(tab.session().is_at_end() && tab.session().playback.view_us() > 900_000.0);
+    assert!(tab.session().is_at_end() && tab.session().player.playback.view_us() > 900_000.0);
     assert_eq!(leaders(&tab).iter().filter(|name| *name != "S2").count(), 1);
 }
 

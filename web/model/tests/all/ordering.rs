@@ -8,8 +8,8 @@ use lightcone_diagram::scene::{Point, Shape};
 use lightcone_diagram::theme::Theme;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::screen::all_views;
-use lightcone_model::session::SessionCommand;
 use lightcone_model::session::requests::{args_json, default_text, request_json};
+use lightcone_model::session::{LiveCommand, PlayerCommand};
 use serde_json::{Value, json};
 
 fn empty(lab: &str) -> Tab {
@@ -220,10 +220,10 @@ fn clearing_all_faults_delivers_held_back_messages() {
     tab.act(&json!({"crash": {"node": "P3"}}));
     pause_at_ms(&mut tab, 150);
     assert_eq!(records(&tab, "deliver").len(), 0);
-    tab.run(Command::Session(SessionCommand::Settle));
+    tab.run(Command::Live(LiveCommand::Settle));
     tab.wait_ms(500.0);
     assert_eq!(records(&tab, "deliver").len(), 3);
-    assert!(tab.session().playback.view_us() > 150_000.0);
+    assert!(tab.session().player.playback.view_us() > 150_000.0);
 }
 
 #[test]
@@ -344,7 +344,7 @@ fn a_broken_scenario_stops_at_the_first_violation_and_names_the_rule() {
         ("causal-kv", "broken-no-buffer", "causal order"),
     ] {
         let mut tab = Tab::open(&format!("#lab={lab}&scenario={scenario}"));
-        tab.run(Command::Session(SessionCommand::SetPace(8.0)));
+        tab.run(Command::Player(PlayerCommand::SetPace(8.0)));
         tab.wait_until_paused();
         assert!(
             tab.notice()

@@ -131,7 +131,7 @@ fn figures_and_reports(tab: &mut Tab) -> Vec<String> {
 fn no_figure_report_or_address_has_the_tests_or_their_solution() {
     let mut tab = open_program(true);
     tab.reload();
-    assert_eq!(tab.session().program().unwrap().tests, Some(TESTS));
+    assert_eq!(tab.session().document.program().unwrap().tests, Some(TESTS));
     for text in figures_and_reports(&mut tab) {
         assert!(
             !reveals(&text, "SECRET") && !reveals(&text, "SOLUTION"),
@@ -149,7 +149,7 @@ fn dialogs_say_when_a_file_has_the_program() {
         "SOLUTION"
     ));
     assert_contains(
-        &figure_notice(&tab.session().scenario()).unwrap(),
+        &figure_notice(&tab.session().document.scenario()).unwrap(),
         "contains your program",
     );
     assert_contains(
@@ -199,7 +199,7 @@ fn a_chart_reopens_with_its_program_or_warns() {
     let mut other = Tab::open("");
     other.open_file(&name, chart);
     assert_eq!(values(&mut other), before);
-    assert_eq!(other.session().program().unwrap().source, PROGRAM);
+    assert_eq!(other.session().document.program().unwrap().source, PROGRAM);
     assert_eq!(other.notice(), "");
 
     let mut other = Tab::open("");

@@ -7,7 +7,7 @@ use lightcone_diagram::scene::Shape;
 use lightcone_model::features::export::{ExportOptions, lay_out_picture};
 use lightcone_model::page::command::Command;
 use lightcone_model::session::requests::options_by_node;
-use lightcone_model::session::{SessionCommand, StepEdit, ViewCommand};
+use lightcone_model::session::{PlayerCommand, StepEdit, ViewCommand};
 
 fn after_five_actions() -> Tab {
     let mut tab = Tab::at_end("raft-lock", "intro");
@@ -30,6 +30,7 @@ fn after_five_actions() -> Tab {
 fn story(tab: &Tab) -> Vec<String> {
     let session = tab.session();
     let steps = session
+        .view
         .story
         .steps()
         .iter()
@@ -112,7 +113,7 @@ fn a_step_opens_from_the_list_its_bar_its_heading_and_the_keyboard() {
     };
     let slider = |tab: &Tab| tab.session().slider_fraction(500_000.0);
     let fraction = slider(&tab);
-    assert!(tab.session().viewport.is_overview() && !is_open(&tab));
+    assert!(tab.session().view.viewport.is_overview() && !is_open(&tab));
 
     let bar = locate(&tab, first_request).expect("a closed event is at its bar");
     let deciding = tab.scene().event_at(bar);
@@ -120,8 +121,8 @@ fn a_step_opens_from_the_list_its_bar_its_heading_and_the_keyboard() {
     let heading = tab.scene().gap_at((bar.0, 10.0));
     assert_eq!(heading, Some(0));
     for command in [
-        Command::Session(SessionCommand::Select(deciding)),
-        Command::Session(SessionCommand::GoToStep(0)),
+        Command::View(ViewCommand::Select(deciding)),
+        Command::Player(PlayerCommand::GoToStep(0)),
         Command::View(ViewCommand::ToggleGap(heading)),
     ] {
         tab.run(command);
@@ -136,11 +137,11 @@ fn a_step_opens_from_the_list_its_bar_its_heading_and_the_keyboard() {
 #[test]
 fn playback_shows_messages_in_flight_and_changes_the_layout_only_between_steps() {
     let mut tab = after_five_actions();
-    tab.run(Command::Session(SessionCommand::TogglePlay));
+    tab.run(Command::Player(PlayerCommand::TogglePlay));
     let mut layouts = Vec::new();
     let mut steps_with_flights = Vec::new();
-    while tab.session().playback.is_playing() {
-        let step = tab.session().story.current_step(tab.session().run());
+    while tab.session().player.playback.is_playing() {
+        let step = tab.session().view.story.current_step(tab.session().run());
         let view = tab.session().diagram_view(800.0, 400.0);
         layouts.push((step, (view.scale, view.mode.plan().cloned())));
         if tab.scene().arrows.iter().any(|arrow| arrow.in_flight) {
@@ -164,11 +165,21 @@ fn playback_shows_messages_in_flight_and_changes_the_layout_only_between_steps()
 #[test]
 fn the_choice_of_the_summary_is_part_of_a_link() {
     let mut tab = after_five_actions();
-    assert!(Tab::open(&tab.share()).session().viewport.is_overview());
+    assert!(
+        Tab::open(&tab.share())
+            .session()
+            .view
+            .viewport
+            .is_overview()
+    );
     tab.run(Command::View(ViewCommand::ToggleOverview));
     assert!(
-        !tab.session().viewport.is_overview()
-            && !Tab::open(&tab.share()).session().viewport.is_overview()
+        !tab.session().view.viewport.is_overview()
+            && !Tab::open(&tab.share())
+                .session()
+                .view
+                .viewport
+                .is_overview()
     );
 }
 
@@ -217,7 +228,11 @@ fn why_has_an_answer_for_the_step_of_a_request_in_every_lab() {
         send_first_request(&mut tab);
         let session = tab.session();
         let id = session.explained_event().expect("the run has steps");
-        let has_reason = session.story.reason_for_step(session.run(), id).is_some()
+        let has_reason = session
+            .view
+            .story
+            .reason_for_step(session.run(), id)
+            .is_some()
             || !session.run().reasons(id).is_empty();
         assert!(
             has_reason || session.explanation(id).is_some(),

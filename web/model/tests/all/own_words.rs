@@ -10,7 +10,7 @@ use lightcone_model::features::export::{
     ViewMoment, exportable_views, lay_out_deck, lay_out_picture, lay_out_view,
 };
 use lightcone_model::page::command::Command;
-use lightcone_model::session::{SessionCommand, StepEdit};
+use lightcone_model::session::{StepEdit, ViewCommand};
 use serde_json::json;
 
 /// S2 wins term 1, and after its crash another server wins term 2.
@@ -51,7 +51,7 @@ fn first_step() -> ExportOptions {
 
 fn sentences(tab: &Tab) -> Vec<String> {
     let session = tab.session();
-    let steps = session.story.steps().iter();
+    let steps = session.view.story.steps().iter();
     steps.map(|step| step.event.step.says.clone()).collect()
 }
 
@@ -62,9 +62,9 @@ fn select(tab: &mut Tab, names: &[&str]) {
             let mut ids = session.run().trace().ids();
             ids.find(|&id| session.index().drawn_name(id) == Some(name))
         };
-        tab.run(Command::Session(match position {
-            0 => SessionCommand::Select(id),
-            _ => SessionCommand::CompareWith(id.unwrap()),
+        tab.run(Command::View(match position {
+            0 => ViewCommand::Select(id),
+            _ => ViewCommand::CompareWith(id.unwrap()),
         }));
     }
 }

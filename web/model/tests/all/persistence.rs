@@ -11,7 +11,7 @@ use lightcone_diagram::Axis;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::platform::Platform;
 use lightcone_model::persistence::storage::{Storage, StorageArea};
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::ViewCommand;
 use serde_json::{Value, json};
 use xxhash_rust::xxh64::xxh64;
 
@@ -34,7 +34,7 @@ fn open_long_run(tab: &mut Tab, title: &str) {
 #[test]
 fn a_reload_restores_all_branches_the_cursor_and_the_view() {
     let mut tab = branched();
-    tab.run(Command::Session(SessionCommand::SetClockLabels(
+    tab.run(Command::View(ViewCommand::SetClockLabels(
         ClockLabels::Lamport,
     )));
     pause_at_ms(&mut tab, 90.0);
@@ -43,8 +43,11 @@ fn a_reload_restores_all_branches_the_cursor_and_the_view() {
     tab.reload();
     assert_eq!(state(&tab), before);
     assert_eq!(shown_ms(&tab), 90.0);
-    assert!(!tab.session().playback.is_playing());
-    assert_eq!(tab.session().detail.clock_labels(), ClockLabels::Lamport);
+    assert!(!tab.session().player.playback.is_playing());
+    assert_eq!(
+        tab.session().view.detail.clock_labels(),
+        ClockLabels::Lamport
+    );
     assert_contains(&tab.browser.url_fragment(), "&l=lamport&");
     assert_eq!(branch_names(&tab), ["main", CRASH_BRANCH]);
     assert_eq!(current_branch(&tab), CRASH_BRANCH);
@@ -57,10 +60,10 @@ fn a_reload_restores_all_branches_the_cursor_and_the_view() {
 #[test]
 fn the_address_restores_the_branch_time_and_view_in_another_browser() {
     let mut tab = branched();
-    tab.run(Command::Session(SessionCommand::SetClockLabels(
+    tab.run(Command::View(ViewCommand::SetClockLabels(
         ClockLabels::Both,
     )));
-    tab.run(Command::Session(SessionCommand::SetAxis(Axis::Logical)));
+    tab.run(Command::View(ViewCommand::SetAxis(Axis::Logical)));
     pause_at_ms(&mut tab, 90.0);
     tab.press("+");
     tab.wait_ms(500.0);
@@ -77,9 +80,12 @@ fn the_address_restores_the_branch_time_and_view_in_another_browser() {
     assert_eq!(shown_ms(&other), 90.0);
     assert_eq!(branch_names(&other), [CRASH_BRANCH]);
     assert_eq!(user_actions(&other), ["crash P2"]);
-    assert_eq!(other.session().detail.clock_labels(), ClockLabels::Both);
-    assert_eq!(other.session().viewport.axis(), Axis::Logical);
-    assert!(!other.session().viewport.follows_cursor());
+    assert_eq!(
+        other.session().view.detail.clock_labels(),
+        ClockLabels::Both
+    );
+    assert_eq!(other.session().view.viewport.axis(), Axis::Logical);
+    assert!(!other.session().view.viewport.follows_cursor());
     assert_eq!(other.session().frame(), tab.session().frame());
     tab.go_to_end();
     other.go_to_end();

@@ -5,12 +5,13 @@ use crate::tab::Tab;
 use lightcone_model::page::KeyTarget;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::screen::Section;
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::PlayerCommand;
 
-const FASTEST: Command = Command::Session(SessionCommand::SetPace(f64::INFINITY));
+const FASTEST: Command = Command::Player(PlayerCommand::SetPace(f64::INFINITY));
 
 fn step_texts(tab: &Tab) -> Vec<String> {
     tab.session()
+        .view
         .story
         .steps()
         .iter()
@@ -21,6 +22,7 @@ fn step_texts(tab: &Tab) -> Vec<String> {
 fn current_step_text(tab: &Tab) -> String {
     step_texts(tab).remove(
         tab.session()
+            .view
             .story
             .current_step(tab.session().run())
             .expect("the cursor has reached a step"),
@@ -52,13 +54,13 @@ fn playback_stops_at_the_end_and_replays_from_the_start() {
     let mut tab = Tab::open("#lab=vector-clocks");
     tab.run(FASTEST);
     assert_eq!(
-        (shown_ms(&tab), tab.session().playback.is_playing()),
+        (shown_ms(&tab), tab.session().player.playback.is_playing()),
         (175.0, false)
     );
-    tab.run(Command::Session(SessionCommand::SetPace(1.0)));
-    tab.run(SessionCommand::TogglePlay.into());
+    tab.run(Command::Player(PlayerCommand::SetPace(1.0)));
+    tab.run(PlayerCommand::TogglePlay.into());
     assert_eq!(
-        (shown_ms(&tab), tab.session().playback.is_playing()),
+        (shown_ms(&tab), tab.session().player.playback.is_playing()),
         (0.0, true)
     );
 }
@@ -68,11 +70,14 @@ fn an_hour_of_sleep_counts_as_one_second_of_playback() {
     let [after_second, after_hour] = [1_000.0, 3_600_000.0].map(|sleep_ms| {
         let mut tab = Tab::open("#lab=vector-clocks");
         // At the normal pace, both would wait at the first step.
-        tab.run(Command::Session(SessionCommand::SetPace(0.1)));
+        tab.run(Command::Player(PlayerCommand::SetPace(0.1)));
         tab.wait_until(|tab| shown_ms(tab) > 0.0);
         tab.next_frame(sleep_ms);
-        assert!(tab.session().playback.is_playing());
-        assert_eq!(tab.session().story.current_step(tab.session().run()), None);
+        assert!(tab.session().player.playback.is_playing());
+        assert_eq!(
+            tab.session().view.story.current_step(tab.session().run()),
+            None
+        );
         shown_ms(&tab)
     });
     assert_eq!(after_hour, after_second);
@@ -122,7 +127,7 @@ fn the_speed_goes_from_a_tenth_to_as_fast_as_possible() {
     let mut tab = textbook();
     let mut pace_after = |key| {
         tab.press(key);
-        tab.session().playback.pace()
+        tab.session().player.playback.pace()
     };
     assert_eq!(["<"; 4].map(&mut pace_after), [0.5, 0.25, 0.1, 0.1]);
     assert_eq!(
@@ -140,9 +145,9 @@ fn a_focused_slider_takes_only_its_own_keys() {
     };
     tab.press_in(slider, "Home");
     assert_eq!(shown_ms(&tab), 175.0);
-    assert!(!tab.session().viewport.is_zoomed());
+    assert!(!tab.session().view.viewport.is_zoomed());
     tab.press_in(slider, "+");
-    assert!(tab.session().viewport.is_zoomed());
+    assert!(tab.session().view.viewport.is_zoomed());
 }
 
 #[test]
@@ -165,7 +170,7 @@ fn playback_stops_at_the_first_violation_and_can_continue() {
             .last()
             .unwrap();
         assert_eq!(
-            tab.session().selection.selected()[0].map(u64::from),
+            tab.session().view.selection.selected()[0].map(u64::from),
             offender.as_u64()
         );
 
@@ -183,11 +188,11 @@ fn future_steps_are_listed_and_lead_to_their_events() {
         .iter()
         .position(|text| text.contains("S1, crashes"))
         .unwrap();
-    tab.run(Command::Session(SessionCommand::GoToStep(crash_step)));
+    tab.run(Command::Player(PlayerCommand::GoToStep(crash_step)));
     assert_eq!(
         (
             shown_ms(&tab),
-            tab.session().story.current_step(tab.session().run())
+            tab.session().view.story.current_step(tab.session().run())
         ),
         (400.0, Some(crash_step))
     );
@@ -199,7 +204,7 @@ fn future_steps_are_listed_and_lead_to_their_events() {
 fn figure_8_can_be_followed_step_by_step() {
     let mut tab = Tab::at_start("raft-lock", "figure-8");
     assert_eq!(step_texts(&tab).len(), 4);
-    tab.run(Command::Session(SessionCommand::GoToStep(2)));
+    tab.run(Command::Player(PlayerCommand::GoToStep(2)));
     assert_contains(&current_step_text(&tab), "(c)");
     assert_contains(&current_step_text(&tab), "is not committed");
     let mut writes = records(&tab, "persist")

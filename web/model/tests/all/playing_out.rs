@@ -4,7 +4,7 @@ use crate::helpers::{record_ms, records, shown_ms};
 use crate::tab::Tab;
 use lightcone_model::features::program::ProgramCommand;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::LiveCommand;
 use serde_json::{Value, json};
 
 fn started(lab: &str, setup: &Value) -> Tab {
@@ -77,7 +77,7 @@ fn an_isolated_server_tries_three_times_and_can_keep_running() {
 
     let before = (elections(&tab), shown_ms(&tab));
     assert!(tab.session().can_keep_running());
-    tab.run(Command::Session(SessionCommand::KeepRunning));
+    tab.run(Command::Live(LiveCommand::KeepRunning));
     tab.wait_until(|tab| elections(tab) > before.0);
     tab.press(" ");
     tab.press("Control+z");
@@ -107,7 +107,7 @@ def scenario_waits():
         assert_eq!(records(&tab, "deliver").len(), deliveries);
         assert_eq!(tab.session().run().unchecked_rules().len(), unchecked);
 
-        let mut saved = tab.session().scenario();
+        let mut saved = tab.session().document.scenario();
         saved.until_us = 1_000_000;
         tab.open_file("saved.lightcone.json", saved.to_json());
         tab.go_to_end();

@@ -15,7 +15,7 @@ use lightcone_model::page::command::Command;
 use lightcone_model::page::platform::Platform;
 use lightcone_model::page::screen::{ScreenCommand, ViewId};
 use lightcone_model::page::{Message, PageMode};
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::{LiveCommand, ViewCommand};
 use serde_json::json;
 
 fn present(tab: &mut Tab) {
@@ -141,7 +141,7 @@ fn a_talk_tells_each_step_and_then_the_outcome() {
         "mesi",
     ] {
         let mut tab = Tab::open(&format!("?present#lab={link}"));
-        let steps = tab.session().story.steps().to_vec();
+        let steps = tab.session().view.story.steps().to_vec();
         let sentences = Vec::from_iter(steps.into_iter().map(|step| step.event.step.says));
         assert!(sentences.len() >= 2, "{link}");
         for sentence in &sentences {
@@ -169,7 +169,7 @@ fn a_broken_example_can_be_presented_to_its_end_and_back() {
     for link in examples.filter(|link| link.contains("broken")).step_by(4) {
         let mut tab = Tab::open(&format!("?present#lab={link}"));
         let start = tab.session().frame().event;
-        let count = tab.session().story.steps().len() + 1;
+        let count = tab.session().view.story.steps().len() + 1;
         for _ in 0..count {
             tab.press(" ");
         }
@@ -190,10 +190,10 @@ fn presenting_keeps_the_time_the_main_picture_and_a_live_run() {
     tab.press("Escape");
 
     tab.run(ScreenCommand::Enlarge(ViewId::System).into());
-    tab.run(SessionCommand::KeepRunning.into());
+    tab.run(LiveCommand::KeepRunning.into());
     present(&mut tab);
     tab.wait_until(|tab| shown_ms(tab) > end_ms + 100.0);
-    assert!(tab.session().playback.is_live());
+    assert!(tab.session().player.playback.is_live());
     assert_eq!(tab.page.shown_views(), [(0, ViewId::System)]);
     assert!(tab.page.offers_card_actions());
     assert!(!tab.session().is_on_detour());
@@ -208,7 +208,7 @@ fn presenting_keeps_the_time_the_main_picture_and_a_live_run() {
 
     go_on_until(&mut tab, "wins");
     tab.press(" ");
-    assert!(tab.session().playback.is_live());
+    assert!(tab.session().player.playback.is_live());
 }
 
 #[test]
@@ -231,7 +231,7 @@ fn a_speaker_acts_at_a_step_and_returns_to_the_talk() {
             assert_contains(&tab.session().subtitle(), "leads in term 2");
         },
         |tab| {
-            tab.run(SessionCommand::KeepRunning.into());
+            tab.run(LiveCommand::KeepRunning.into());
             tab.wait_until(|tab| tab.session().is_growing());
         },
         |tab| {
@@ -297,7 +297,7 @@ fn a_violation_that_has_been_passed_does_not_pull_a_live_run_back() {
         tab.press("End");
         let end_ms = shown_ms(&tab);
         assert!(tab.session().run().is_violated());
-        tab.run(SessionCommand::KeepRunning.into());
+        tab.run(LiveCommand::KeepRunning.into());
         tab.perform("P1 send P2");
         tab.wait_ms(500.0);
         assert!(shown_ms(&tab) >= end_ms, "{query}");
@@ -401,11 +401,11 @@ fn the_stage_says_how_selected_events_are_related() {
         s.run().trace().ids().find(is_named).unwrap()
     };
     let [a3, c2] = ["a3", "c2"].map(named);
-    tab.run(SessionCommand::Select(Some(a3)).into());
+    tab.run(ViewCommand::Select(Some(a3)).into());
     assert_eq!(shown_ms(&tab), end_ms);
     assert_contains(&caption(&tab), "Concurrent with a3: ");
     assert_contains(&caption(&tab), "c2");
-    tab.run(SessionCommand::CompareWith(c2).into());
+    tab.run(ViewCommand::CompareWith(c2).into());
     assert_eq!(
         caption(&tab),
         "a3 and c2 are concurrent: no causal path joins them."

@@ -44,7 +44,7 @@ fn run_tests(tab: &mut Tab) -> String {
 }
 
 fn sources(tab: &Tab) -> (&'static str, Option<&'static str>) {
-    let program = tab.session().program().expect("a program is open");
+    let program = tab.session().document.program().expect("a program is open");
     (program.source, program.tests)
 }
 
@@ -73,7 +73,7 @@ fn feedback_is_not_checked_until_its_tests_file_is_opened() {
         panic!("{report:?}")
     };
     tab.open_file("race.lightcone.json", &run.public_scenario);
-    let source = public_source(&tab.session().scenario());
+    let source = public_source(&tab.session().document.scenario());
     assert_eq!(source, None, "a figure does not give away a tests file");
     let summary = run_tests(&mut tab);
     assert!(

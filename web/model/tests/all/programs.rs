@@ -33,7 +33,11 @@ fn edit(tab: &mut Tab, text: String) {
 }
 
 fn source(tab: &Tab) -> &'static str {
-    tab.session().program().expect("a program is open").source
+    tab.session()
+        .document
+        .program()
+        .expect("a program is open")
+        .source
 }
 
 fn prints(tab: &Tab) -> Vec<Value> {
@@ -87,7 +91,7 @@ fn a_line_number_goes_to_the_next_event_that_runs_the_line() {
     tab.go_to_end();
     for (line, at_us) in [(11, 50_000.0), (9, 20_000.0)] {
         tab.run(Command::Program(ProgramCommand::GoToLine(line)));
-        assert_eq!(tab.session().playback.view_us(), at_us);
+        assert_eq!(tab.session().player.playback.view_us(), at_us);
         assert_eq!(
             tab.session()
                 .debugged_handler()
@@ -196,7 +200,7 @@ fn a_program_opens_with_its_textbook_scenario() {
         &mut tab,
         &format!("{VOTERS}def scenario_textbook():\n    until(5)\n"),
     );
-    assert_eq!(tab.session().tree().builtin_id, Some("textbook"));
+    assert_eq!(tab.session().document.tree().builtin_id, Some("textbook"));
 }
 
 #[test]
@@ -272,8 +276,8 @@ fn a_programs_own_view_called_system_keeps_that_name() {
     let s = tab.session();
     for (view, title) in [(own, "System"), (ViewId::System, "Cluster")] {
         assert!(tab.page.offered_views().contains(&view));
-        assert_eq!(view.title_among(s.panels()), title);
-        assert_eq!(s.view_titled(title), view);
+        assert_eq!(view.title_among(s.document.panels()), title);
+        assert_eq!(s.document.view_titled(title), view);
         assert_eq!(s.view_source().find_view(&title.to_lowercase()), Some(view));
     }
 }

@@ -60,6 +60,7 @@ fn a_cache_does_not_yet_wait_for_the_transaction_in_question() {
     let caches = format!(
         "{:?}",
         session
+            .document
             .panels()
             .iter()
             .find(|panel| panel.title() == "Caches")
@@ -89,7 +90,7 @@ fn the_tour_stops_where_its_violations_can_be_seen() {
         let session = tab.session();
         let violation = session.run().violations()[0].id;
         assert_eq!(
-            session.playback.view_us() as u64,
+            session.player.playback.view_us() as u64,
             session.run().trace().record(violation).at_us,
             "step {step}"
         );

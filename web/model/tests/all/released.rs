@@ -151,7 +151,11 @@ fn assert_same_run(tab: &mut Tab, name: &str) {
         assert_eq!(tab.session().run().position(), *position, "{name}");
     }
     if let Some(builtin) = expected.get("builtin") {
-        assert_eq!(tab.session().tree().builtin_id, builtin.as_str(), "{name}");
+        assert_eq!(
+            tab.session().document.tree().builtin_id,
+            builtin.as_str(),
+            "{name}"
+        );
     }
     if let Some(script) = expected.get("script") {
         let mut shown = tab.session().script_text();
@@ -176,7 +180,7 @@ fn assert_same_run(tab: &mut Tab, name: &str) {
         hash_at_end(tab)
     };
     assert_eq!(hash, expected["hash"], "{name}");
-    assert_eq!(tab.session().story.problems(), [""; 0], "{name}");
+    assert_eq!(tab.session().view.story.problems(), [""; 0], "{name}");
     let violations = tab
         .trace()
         .into_iter()
@@ -191,7 +195,7 @@ fn assert_same_run(tab: &mut Tab, name: &str) {
 }
 
 fn visit_branches(tab: &mut Tab) -> Value {
-    let branches = tab.session().tree().branches().to_vec();
+    let branches = tab.session().document.tree().branches().to_vec();
     let visits = branches.iter().map(|branch| {
         tab.page.store.change(|session| session.enter_branch(branch.id));
         let hash = hash_at_end(tab);
@@ -217,7 +221,7 @@ fn player(tab: &Tab) -> Ref<'_, GuidePlayer> {
 }
 
 fn assert_has_edited_step(tab: &Tab) {
-    let step = tab.session().story.steps()[0].event.step.clone();
+    let step = tab.session().view.story.steps()[0].event.step.clone();
     assert_eq!([step.says, step.notes], ["It begins.", "Ask Zoë."]);
 }
 
@@ -241,7 +245,12 @@ fn an_own_run_keeps_its_actions_steps_and_view() {
         let tab = open_same_run(name);
         let session = tab.session();
         assert_eq!(session.title(), "Zoë’s lecture & lab");
-        let steps = session.story.steps().iter().map(|step| &step.event.step);
+        let steps = session
+            .view
+            .story
+            .steps()
+            .iter()
+            .map(|step| &step.event.step);
         let steps: Vec<_> = steps
             .map(|step| (step.says.as_str(), step.notes.as_str(), step.figure))
             .collect();
@@ -259,7 +268,7 @@ fn an_own_run_keeps_its_actions_steps_and_view() {
 #[test]
 fn a_link_to_a_branch_keeps_its_name_and_edited_step() {
     let tab = open_same_run("branch.link");
-    assert_eq!(tab.session().tree().current().name, "P2 returns");
+    assert_eq!(tab.session().document.tree().current().name, "P2 returns");
     assert_has_edited_step(&tab);
 }
 
@@ -394,6 +403,7 @@ fn a_reload_keeps_branches_steps_and_the_comparison() {
     let mut tab = open("branches.storage.json");
     assert_eq!(
         tab.session()
+            .document
             .compared_names()
             .expect("two branches are compared"),
         ["P2 returns", "original"]
@@ -455,6 +465,7 @@ fn a_solved_challenge_and_the_previous_run_are_kept() {
     tab.follow_link(&format!("#{}", text(&previous_run["hash"])));
     let variant = tab
         .session()
+        .document
         .comparison()
         .expect("two runs are compared")
         .variant

@@ -32,7 +32,7 @@ fn a_changed_run_has_one_entry_with_all_its_branches() {
     assert!(tab.notice().contains("Your work"));
     let link = link_to(&listed(&mut tab)[1]);
     let mut later = tab.new_tab(&link);
-    assert_eq!(later.session().tree().branches().len(), 2);
+    assert_eq!(later.session().document.tree().branches().len(), 2);
     crash(&mut later, "P3");
     let runs = listed(&mut later);
     assert_eq!((runs.len(), runs[1].title.as_str()), (2, "Other"));

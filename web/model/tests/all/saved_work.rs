@@ -158,6 +158,7 @@ fn five_hundred_paxos_runs_with_a_branch_fit() {
     assert_eq!(
         tab.new_tab(&link_to(&run))
             .session()
+            .document
             .tree()
             .branches()
             .len(),

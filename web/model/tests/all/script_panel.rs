@@ -2,14 +2,14 @@
 
 use crate::helpers::{assert_contains, empty_run, event_named, pause_at_ms, user_actions};
 use crate::tab::Tab;
-use lightcone_core::script::MessageFate;
-use lightcone_core::{engine, script};
+use lightcone_core::engine;
+use lightcone_core::script::{self, MessageFate};
 use lightcone_model::features::actions::faults::timeout_options;
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::features::script::{ScriptCommand, ScriptView, view};
 use lightcone_model::page::command::Command;
 use lightcone_model::session::{
-    DrawCommand, LanePoint, NameTarget, SessionCommand, StepEdit, held_messages_to,
+    DrawCommand, LanePoint, NameTarget, StepEdit, ViewCommand, held_messages_to,
 };
 use lightcone_script::Start;
 
@@ -29,7 +29,7 @@ fn panel(tab: &Tab) -> ScriptView {
 
 #[track_caller]
 fn assert_text_gives_the_run(tab: &Tab) {
-    let scenario = tab.session().scenario();
+    let scenario = tab.session().document.scenario();
     let text = tab.session().script_text();
     let compiled = script::compile(&text, Some(&scenario)).unwrap().scenario;
     assert_eq!(
@@ -124,10 +124,10 @@ fn a_line_and_its_event_select_each_other() {
     let mut tab = started("A: a, b send m\nB: c, d recv m");
     tab.run(Command::Script(ScriptCommand::Select(24)));
     assert_eq!(
-        tab.session().selection.selected()[0],
+        tab.session().view.selection.selected()[0],
         Some(event_named(&tab, "d"))
     );
-    tab.run(Command::Session(SessionCommand::Select(Some(event_named(
+    tab.run(Command::View(ViewCommand::Select(Some(event_named(
         &tab, "a",
     )))));
     assert_eq!(panel(&tab).current_line, Some(1));
@@ -138,6 +138,7 @@ fn a_sentence_replaces_only_the_step_of_its_line() {
     let says = |text: &str| {
         started(text)
             .session()
+            .view
             .story
             .steps()
             .iter()
@@ -166,7 +167,7 @@ fn held_messages_and_timers_move_only_when_chosen() {
     for (node, fate) in [(0, MessageFate::Receive), (2, MessageFate::Lose)] {
         let action = held_messages_to(tab.session().run(), node)[0].action(fate);
         tab.run(Command::Action(action));
-        assert!(!tab.session().playback.is_playing() && tab.session().is_at_end());
+        assert!(!tab.session().player.playback.is_playing() && tab.session().is_at_end());
     }
     assert_eq!(held_messages_to(tab.session().run(), 1)[0].label, "Vote");
     tab.run(Command::Script(ScriptCommand::Hold(false)));
@@ -233,6 +234,7 @@ fn a_delivered_message_has_a_step_that_says_why_it_waits() {
     );
     let says = tab
         .session()
+        .view
         .story
         .steps()
         .last()
@@ -254,7 +256,7 @@ fn choose_start(tab: &mut Tab, line: usize, start: Start) {
 }
 
 fn measure(tab: &Tab, key: &str) -> Option<u64> {
-    let run = engine::run(tab.session().scenario());
+    let run = engine::run(tab.session().document.scenario());
     let values = lightcone_engine::measure::Measurements::of(&run).values;
     values.iter().find(|(measure, _)| measure.key == key)?.1
 }
@@ -311,7 +313,7 @@ fn overlapping_lines_keep_their_own_events() {
     let mut tab = started("P1 local");
     type_text(&mut tab, "P1 send P2 a\nwait 1\nP3 local");
     tab.run(Command::Script(ScriptCommand::Select(0)));
-    let events = tab.session().selection.command_events().to_vec();
+    let events = tab.session().view.selection.command_events().to_vec();
     let mut nodes = Vec::from_iter(
         events
             .iter()
@@ -319,7 +321,7 @@ fn overlapping_lines_keep_their_own_events() {
     );
     nodes.dedup();
     assert_eq!(nodes, [0, 1]);
-    tab.run(SessionCommand::Select(events.last().copied()).into());
+    tab.run(ViewCommand::Select(events.last().copied()).into());
     assert_eq!(panel(&tab).current_line, Some(1));
 }
 

@@ -19,16 +19,16 @@ fn assert_keys<T: PartialEq + Debug>(tab: &mut Tab, steps: &[(&str, T)], read: i
 fn keys_control_playback() {
     let tab = &mut textbook();
     assert_keys(tab, &[("End", 175_000.0), ("Home", 0.0)], |tab| {
-        tab.session().playback.view_us()
+        tab.session().player.playback.view_us()
     });
     assert_keys(tab, &[(".", 4), (",", 3)], |tab| {
         tab.session().frame().position
     });
     assert_keys(tab, &[(">", 2.0), ("<", 1.0)], |tab| {
-        tab.session().playback.pace()
+        tab.session().player.playback.pace()
     });
     assert_keys(tab, &[("k", true), ("k", false)], |tab| {
-        tab.session().playback.is_playing()
+        tab.session().player.playback.is_playing()
     });
 }
 
@@ -39,10 +39,10 @@ fn keys_show_and_hide_parts_of_the_page() {
         tab.page.theme
     });
     assert_keys(tab, &[("r", false), ("r", true)], |tab| {
-        tab.session().detail.is_summary()
+        tab.session().view.detail.is_summary()
     });
     assert_keys(tab, &[("c", true), ("c", false)], |tab| {
-        tab.session().cut.is_some()
+        tab.session().view.cut.is_some()
     });
     assert_keys(tab, &[("d", true), ("Escape", false)], |tab| {
         tab.page.diagram_only
@@ -62,7 +62,9 @@ fn keys_undo_redo_and_switch_branches() {
     pause_at_ms(tab, 60);
     tab.act(&json!({"crash": {"node": "P2"}}));
     let steps = [("Control+z", 0), ("Control+Shift+Z", 1), ("[", 0), ("]", 1)];
-    assert_keys(tab, &steps, |tab| tab.session().tree().current().id);
+    assert_keys(tab, &steps, |tab| {
+        tab.session().document.tree().current().id
+    });
 }
 
 #[test]
@@ -77,7 +79,8 @@ fn the_page_keys_go_through_the_steps() {
     ] {
         tab.press(key);
         let session = tab.session();
-        let step = &session.story.steps()[session
+        let step = &session.view.story.steps()[session
+            .view
             .story
             .current_step(session.run())
             .expect("a current step")];
@@ -86,6 +89,6 @@ fn the_page_keys_go_through_the_steps() {
             "{}",
             step.event.step.says
         );
-        assert_eq!(session.playback.view_us(), step.at_us as f64);
+        assert_eq!(session.player.playback.view_us(), step.at_us as f64);
     }
 }

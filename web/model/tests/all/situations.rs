@@ -65,7 +65,7 @@ fn the_page_accepts_timers_leadership_transfers_and_http_lock_requests() {
         format!("{leader} transfer {other}"),
     ] {
         // If time passed between the lines, the leader could change before the transfer.
-        let action = tab.session().scenario().read_line(&line).unwrap();
+        let action = tab.session().document.scenario().read_line(&line).unwrap();
         tab.page.handle_command(Command::Action(action));
     }
     assert_eq!(

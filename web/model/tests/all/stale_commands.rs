@@ -8,9 +8,7 @@ use lightcone_model::features::script::ScriptCommand;
 use lightcone_model::page::Message;
 use lightcone_model::page::command::{Command, MenuRequest, MenuTarget};
 use lightcone_model::session::requests::options_for_node;
-use lightcone_model::session::{
-    DrawCommand, DrawnArrow, LanePoint, SessionCommand, StepEdit, ViewCommand,
-};
+use lightcone_model::session::{DrawCommand, DrawnArrow, LanePoint, StepEdit, ViewCommand};
 
 fn menu(target: MenuTarget) -> Command {
     Command::Menu(Some(MenuRequest {
@@ -45,9 +43,9 @@ fn a_late_click_spares_the_next_runs_process_of_the_same_number() {
     ] {
         let mut tab = Tab::open("#lab=vector-clocks");
         run_without_rendering(&mut tab, [replace, crash(0)]);
-        assert_eq!(tab.session().process_status(0), Status::Up);
+        assert_eq!(tab.session().document.process_status(0), Status::Up);
         tab.run(crash(0));
-        assert_eq!(tab.session().process_status(0), Status::Crashed);
+        assert_eq!(tab.session().document.process_status(0), Status::Crashed);
     }
 }
 
@@ -59,7 +57,7 @@ fn a_click_counts_after_the_field_that_it_leaves_has_changed_the_run() {
     ] {
         let mut tab = Tab::open("#lab=vector-clocks");
         run_without_rendering(&mut tab, [change, crash(0)]);
-        assert_eq!(tab.session().process_status(0), Status::Crashed);
+        assert_eq!(tab.session().document.process_status(0), Status::Crashed);
     }
 }
 
@@ -68,9 +66,9 @@ fn a_menu_for_a_process_that_is_gone_does_not_pause() {
     let mut tab = Tab::at_start("vector-clocks", "textbook");
     tab.press(" ");
     tab.run(menu(MenuTarget::Node(9)));
-    assert!(tab.session().playback.is_playing());
+    assert!(tab.session().player.playback.is_playing());
     tab.run(menu(MenuTarget::Node(0)));
-    assert!(!tab.session().playback.is_playing());
+    assert!(!tab.session().player.playback.is_playing());
 }
 
 #[test]
@@ -128,8 +126,8 @@ fn commands_for_another_run_change_nothing() {
         },
         Command::ChangeSentMessage(999, MessageChange::Drop),
         Command::ToggleSwitch("stale-reads"),
-        Command::Session(SessionCommand::Hover(Some(999))),
-        Command::Session(SessionCommand::CompareWith(999)),
+        Command::View(ViewCommand::Hover(Some(999))),
+        Command::View(ViewCommand::CompareWith(999)),
         Command::View(ViewCommand::ToggleLane(missing)),
         Command::View(ViewCommand::PlaceCut(vec![(0.0, 0)])),
         menu(MenuTarget::Message(999, 0)),
@@ -138,7 +136,7 @@ fn commands_for_another_run_change_nothing() {
         assert_eq!(
             (
                 tab.page.dialogs.context_menu,
-                tab.session().selection.selected()
+                tab.session().view.selection.selected()
             ),
             (None, [None; 2]),
             "{command:?}"

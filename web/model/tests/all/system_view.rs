@@ -5,7 +5,7 @@ use crate::tab::Tab;
 use lightcone_diagram::scene::Shape;
 use lightcone_model::features::actions::faults::link_options;
 use lightcone_model::page::screen::{ScreenCommand, Tool, ViewId};
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::ViewCommand;
 use serde_json::json;
 
 /// Paused while a message travels from P1 to P3.
@@ -44,7 +44,7 @@ fn it_becomes_the_main_picture_and_then_gives_the_panes_back() {
 fn pointing_at_a_message_lights_up_its_arrow() {
     let mut tab = message_in_flight();
     let mut glowing_lines = |message| {
-        tab.run(SessionCommand::HoverMessage(message).into());
+        tab.run(ViewCommand::HoverMessage(message).into());
         tab.next_frame(16.0);
         let scene = tab.scene();
         let start = scene.arrows[0].from;

@@ -141,7 +141,12 @@ impl Tab {
 
     /// Performs a script's command at the cursor, as a click would.
     pub(crate) fn perform(&mut self, line: &str) {
-        let action = self.session().scenario().read_line(line).expect(line);
+        let action = self
+            .session()
+            .document
+            .scenario()
+            .read_line(line)
+            .expect(line);
         self.run(Command::Action(action));
     }
 
@@ -235,7 +240,7 @@ impl Tab {
 
     #[track_caller]
     pub(crate) fn wait_until_paused(&mut self) {
-        self.wait_until(|tab| !tab.session().playback.is_playing());
+        self.wait_until(|tab| !tab.session().player.playback.is_playing());
     }
 }
 
@@ -273,7 +278,8 @@ impl Tab {
     }
 
     pub(crate) fn scenario(&self) -> Value {
-        serde_json::from_str(&self.session().scenario().to_json()).expect("a scenario is JSON")
+        serde_json::from_str(&self.session().document.scenario().to_json())
+            .expect("a scenario is JSON")
     }
 
     pub(crate) fn clipboard(&self) -> String {

@@ -8,7 +8,7 @@ use lightcone_engine::story::Story;
 use lightcone_engine::traffic_pattern;
 use lightcone_model::page::command::Command;
 use lightcone_model::session::descriptions::event_description;
-use lightcone_model::session::{SessionCommand, TrafficHalt};
+use lightcone_model::session::{LiveCommand, PlayerCommand, TrafficHalt};
 use lightcone_program::examples;
 use lightcone_spec::LinkChange;
 use lightcone_trace::causality::relation;
@@ -35,8 +35,8 @@ fn gallery(id: &str) -> Tab {
 }
 
 fn switch_on(tab: &mut Tab) {
-    tab.run(SessionCommand::SetPace(PACE).into());
-    tab.run(SessionCommand::SendRequests(true).into());
+    tab.run(PlayerCommand::SetPace(PACE).into());
+    tab.run(LiveCommand::SendRequests(true).into());
 }
 
 fn actions(tab: &Tab) -> Vec<PlannedAction> {
@@ -57,7 +57,7 @@ fn send(tab: &mut Tab, count: usize) {
     let goal = request_count(tab) + count;
     switch_on(tab);
     tab.wait_until(|tab| {
-        let is_stopped = !tab.session().playback.is_playing() || halt(tab).is_some();
+        let is_stopped = !tab.session().player.playback.is_playing() || halt(tab).is_some();
         is_stopped || request_count(tab) >= goal
     });
 }
@@ -273,7 +273,7 @@ fn a_pattern_has_the_same_timing_at_any_pace() {
     let [slow, fast] = [1.0, 50.0].map(|pace| {
         let mut tab = empty("causal-multicast", &json!({}));
         switch_on(&mut tab);
-        tab.run(SessionCommand::SetPace(pace).into());
+        tab.run(PlayerCommand::SetPace(pace).into());
         tab.wait_until(|tab| action_count(tab) >= 3);
         let at_us = |planned: &PlannedAction| match planned.when {
             ActionTime::At(us) => us,
@@ -294,7 +294,7 @@ fn a_pattern_has_the_same_timing_at_any_pace() {
 #[test]
 fn a_crash_in_the_middle_of_a_pattern_ends_it() {
     let mut tab = empty("causal-multicast", &json!({}));
-    tab.run(SessionCommand::SendRequests(true).into());
+    tab.run(LiveCommand::SendRequests(true).into());
     tab.wait_until(|tab| request_count(tab) == 1);
     crash(&mut tab, "P2");
     tab.wait_until(|tab| request_count(tab) >= 4);
@@ -393,8 +393,8 @@ fn requests_as_text(tab: &Tab) -> Vec<String> {
 }
 
 fn start_fresh_and_finish(tab: &mut Tab) {
-    tab.run(SessionCommand::RestartTraffic.into());
-    assert!(tab.session().sends_requests() && halt(tab).is_none());
+    tab.run(LiveCommand::RestartTraffic.into());
+    assert!(tab.session().player.sends_requests() && halt(tab).is_none());
     tab.wait_until(|tab| halt(tab) == Some(TrafficHalt::Finished));
 }
 
@@ -410,12 +410,12 @@ fn two_phase_commit_gets_no_request_after_its_decision_but_a_fresh_start() {
     let decided = actions(&tab);
     send(&mut tab, 1);
     assert_eq!(halt(&tab), Some(TrafficHalt::Finished));
-    assert!(!tab.session().sends_requests());
+    assert!(!tab.session().player.sends_requests());
     assert_eq!(actions(&tab), decided);
 
     start_fresh_and_finish(&mut tab);
     assert_eq!(requests_as_text(&tab), ["coordinator: commit"]);
-    assert_eq!(tab.session().scenario().network.duplicate_ppm, 1);
+    assert_eq!(tab.session().document.scenario().network.duplicate_ppm, 1);
     start_fresh_and_finish(&mut tab);
     assert_eq!(
         requests_as_text(&tab),
@@ -488,7 +488,7 @@ fn every_gallery_program_gets_requests_that_keep_its_rules() {
             "{} needs a row with its operations",
             example.id
         );
-        tab.run(SessionCommand::RestartTraffic.into());
+        tab.run(LiveCommand::RestartTraffic.into());
         send(&mut tab, 8);
         assert!(request_count(&tab) > 0, "{}", example.id);
         assert_eq!(

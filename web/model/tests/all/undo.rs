@@ -7,10 +7,11 @@ use crate::tab::Tab;
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::features::script::ScriptCommand;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::{SessionCommand, ViewCommand};
+use lightcone_model::session::{LiveCommand, ViewCommand};
 
 fn search_hits(tab: &Tab) -> usize {
     tab.session()
+        .view
         .search
         .as_ref()
         .expect("a search is open")
@@ -50,13 +51,13 @@ fn undo_and_redo_cover_actions_edits_switches_settings_seeds_branches_and_scenar
         tab.press(keys);
         assert_eq!(&state(&tab), expected);
     }
-    assert_eq!(tab.session().undo_history.redo_label(), None);
+    assert_eq!(tab.session().document.undo_history.redo_label(), None);
 }
 
 #[test]
 fn the_undo_button_of_a_notice_disappears_after_the_next_action() {
     for action in [
-        Command::Session(SessionCommand::Settle),
+        Command::Live(LiveCommand::Settle),
         Command::Script(ScriptCommand::Edit("crash P1".into())),
     ] {
         let mut tab = textbook();
@@ -75,7 +76,7 @@ fn reset_removes_the_users_actions_and_plays() {
     let mut tab = branched();
     tab.run(Command::Reset);
     assert_eq!(action_count(&tab), 9);
-    assert!(tab.session().playback.is_playing());
+    assert!(tab.session().player.playback.is_playing());
 }
 
 #[test]
@@ -83,10 +84,10 @@ fn a_cut_is_removed_with_its_run() {
     let mut tab = textbook();
     choose_scenario(&mut tab, "raft-lock", "intro");
     tab.press("c");
-    assert!(tab.session().cut.is_some());
+    assert!(tab.session().view.cut.is_some());
     tab.press("Control+z");
     assert_eq!(tab.scenario()["lab"], "vector-clocks");
-    assert!(tab.session().cut.is_none());
+    assert!(tab.session().view.cut.is_none());
 }
 
 #[test]

@@ -6,7 +6,7 @@ use lightcone_model::features::guide::GuideCommand;
 use lightcone_model::page::KeyPress;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::screen::{ScreenCommand, Tool};
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::PlayerCommand;
 use serde_json::{Value, json};
 
 fn locate(tab: &Tab, record: &Value) -> (f32, f32) {
@@ -112,7 +112,7 @@ fn showing_a_cache_line_on_the_lanes_leaves_the_run_alone() {
         });
         assert_eq!(bands, expected);
         assert_eq!(state(&tab), before);
-        assert_eq!(session.undo_history.undo_label(), None);
+        assert_eq!(session.document.undo_history.undo_label(), None);
     }
 }
 
@@ -149,7 +149,7 @@ fn simultaneous_events_are_drawn_apart() {
 #[test]
 fn o_expands_and_collapses_a_gap_in_the_time_axis() {
     let mut tab = Tab::at_start("raft-lock", "first-election");
-    tab.run(Command::Session(SessionCommand::SeekEvent(206)));
+    tab.run(Command::Player(PlayerCommand::SeekEvent(206)));
     tab.press("0");
     let send = records(&tab, "send").pop().unwrap();
     let collapsed = tab.scene().clone();

@@ -57,7 +57,10 @@ impl App {
             ("present", page.is_presenting()),
             ("scrolling", page.store.read().has_timeline()),
             ("guided", page.guide.player.is_some()),
-            ("with-program", page.store.read().program().is_some()),
+            (
+                "with-program",
+                page.store.read().document.program().is_some(),
+            ),
             ("programming", shows_editor(page)),
             ("with-lane-buttons", page.offers_lane_actions()),
             ("scripting", script::is_shown(page)),
@@ -65,12 +68,15 @@ impl App {
             ("sketching", page.store.read().is_drawing()),
             (
                 "inspecting",
-                page.store.read().selection.selected()[0].is_some(),
+                page.store.read().view.selection.selected()[0].is_some(),
             ),
             ("asking", self.page.puts_event_first()),
             ("compact", self.page.is_compact()),
             ("coding", page.screen.sheet == Sheet::Code),
-            ("comparing", page.store.read().comparison().is_some()),
+            (
+                "comparing",
+                page.store.read().document.comparison().is_some(),
+            ),
         ];
         let mut class = classes!(self.layout_class(), set_classes(&flags));
         if let PageMode::Embed(parts) = &page.mode {
@@ -130,7 +136,7 @@ impl App {
                         scene={canvases.scene.clone()}
                         for_compared_run=false
                     />) }
-                    if model.get().comparison().is_some() {
+                    if model.get().document.comparison().is_some() {
                         { self.comparison_view(model, on_command) }
                     }
                 </section>
@@ -343,9 +349,9 @@ impl App {
         let (sign, _) = rules_summary(self.page.store.read().run());
         html! {
             <nav class="phone-bar" aria-label="Sections">
-                if self.page.store.read().program().is_some() {
+                if self.page.store.read().document.program().is_some() {
                     { button(Sheet::Code, "Code".into()) }
-                } else if self.page.store.read().has_script() {
+                } else if self.page.store.read().document.has_script() {
                     { button(Sheet::Script, "Script".into()) }
                 }
                 { button(Sheet::Section(Section::Network), "Delays and failures".into()) }

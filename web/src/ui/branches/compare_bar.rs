@@ -2,13 +2,12 @@
 
 use crate::ui::controls::{capture_pointer, pointer_position, send};
 use crate::ui::diagram::{EventTooltip, SceneRef, wheel_command};
-use lightcone_base::format::format_ms;
-use lightcone_base::format::pluralize;
+use lightcone_base::format::{format_ms, pluralize};
 use lightcone_diagram::scene::Point;
 use lightcone_model::Model;
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::{SessionCommand, ViewCommand};
+use lightcone_model::session::{PlayerCommand, ViewCommand};
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -31,7 +30,8 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     let last_position = use_mut_ref(Point::default);
     let press_position = use_mut_ref(Point::default);
     let s = props.model.get();
-    let (Some(compare), Some(names)) = (s.comparison(), s.compared_names()) else {
+    let (Some(compare), Some(names)) = (s.document.comparison(), s.document.compared_names())
+    else {
         return html! {};
     };
     let [shown, other] = &names;
@@ -39,7 +39,7 @@ pub(crate) fn CompareBar(props: &Props) -> Html {
     let label = format!(
         "Space-time diagram of “{other}”: {} so far, at {}.",
         pluralize(compare.frame.position, "event", "events"),
-        format_ms(s.playback.now_us())
+        format_ms(s.player.playback.now_us())
     );
     let (wheel, on_pointer_down, on_pointer_move) =
         pointer_handlers(props, &last_position, &press_position);
@@ -139,7 +139,12 @@ fn pointer_handlers(
         Callback::from(move |e: PointerEvent| {
             if e.buttons() == 0 {
                 let event = scene.painted.borrow().event_at(pointer_position(&e));
-                let before = model.get().comparison().as_ref().and_then(|c| c.hover);
+                let before = model
+                    .get()
+                    .document
+                    .comparison()
+                    .as_ref()
+                    .and_then(|c| c.hover);
                 if event != before {
                     on_command.emit(ViewCommand::HoverCompared(event).into());
                 }
@@ -167,10 +172,10 @@ fn click_handler(props: &Props, press_position: &Rc<RefCell<Point>>) -> Callback
         }
         let event = scene.painted.borrow().event_at(at);
         let at_us = event
-            .zip(model.get().comparison())
+            .zip(model.get().document.comparison())
             .map(|(event, c)| c.run.trace().record(event).at_us);
         if let Some(at_us) = at_us {
-            on_command.emit(SessionCommand::Seek(at_us as f64).into());
+            on_command.emit(PlayerCommand::Seek(at_us as f64).into());
         }
         on_command.emit(ViewCommand::HoverCompared(event).into());
     })

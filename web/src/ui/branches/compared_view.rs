@@ -17,10 +17,11 @@ pub(crate) struct Props {
 #[component]
 pub(crate) fn ComparedView(props: &Props) -> Html {
     let s = props.model.get();
-    let (Some(compare), Some(names)) = (s.comparison(), s.compared_names()) else {
+    let (Some(compare), Some(names)) = (s.document.comparison(), s.document.compared_names())
+    else {
         return html! {};
     };
-    let tables = TableComparison::new(&props.title, [s.panels(), &compare.run.views()]);
+    let tables = TableComparison::new(&props.title, [s.document.panels(), &compare.run.views()]);
     html! {
         <div
             class={classes!(

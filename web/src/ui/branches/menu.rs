@@ -11,7 +11,7 @@ use yew::prelude::*;
 #[component]
 pub(crate) fn BranchMenu(props: &ControlProps) -> Html {
     let s = props.model.get();
-    let current = s.tree().current();
+    let current = s.document.tree().current();
     let item = |(depth, branch): (usize, &Branch)| {
         render_item(branch, depth, branch.id == current.id, &props.on_command)
     };
@@ -26,7 +26,7 @@ pub(crate) fn BranchMenu(props: &ControlProps) -> Html {
             label={format!("Branch: {}", current.name)}
             text={current.name.clone()}
         >
-            { for s.tree().rows().into_iter().map(item) }
+            { for s.document.tree().rows().into_iter().map(item) }
             <hr />
             <button onclick={show_all}>
                 <b>{ "All branches…" }</b>

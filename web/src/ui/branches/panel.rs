@@ -28,7 +28,7 @@ pub(crate) fn BranchesPanel(props: &ControlProps) -> Html {
                 </button>
             </div>
             <ul class="tree">
-                { for s.tree().rows().into_iter().map(|(depth, branch)| {
+                { for s.document.tree().rows().into_iter().map(|(depth, branch)| {
                     render_branch_row(&s, depth, branch, &props.on_command)
                 }) }
             </ul>
@@ -43,13 +43,17 @@ fn render_branch_row(
     on_command: &Callback<Command>,
 ) -> Html {
     let id = branch.id;
-    let current = id == s.tree().current().id;
-    let compared = s.comparison().as_ref().is_some_and(|c| c.branch == id);
+    let current = id == s.document.tree().current().id;
+    let compared = s
+        .document
+        .comparison()
+        .as_ref()
+        .is_some_and(|c| c.branch == id);
     let command = |command: BranchCommand| send(on_command, command);
     let rename =
         on_command.reform(move |name: String| Command::Branch(BranchCommand::Rename(id, name)));
 
-    let is_only_branch = s.tree().branches().len() == 1;
+    let is_only_branch = s.document.tree().branches().len() == 1;
     let name = &branch.name;
     let open_title = if current {
         "This is the current branch."
@@ -131,7 +135,7 @@ fn render_branch_row(
 }
 
 fn describe_branch(s: &Session, branch: &Branch) -> String {
-    let parent = branch.parent.and_then(|p| s.tree().find(p));
+    let parent = branch.parent.and_then(|p| s.document.tree().find(p));
     let origin_text = match parent {
         Some(parent) => format!(
             "branched at {} from “{}”",
@@ -140,7 +144,7 @@ fn describe_branch(s: &Session, branch: &Branch) -> String {
         ),
         None => "from the start".into(),
     };
-    let actions = if branch.id == s.tree().current().id {
+    let actions = if branch.id == s.document.tree().current().id {
         s.run().scenario().acts.len()
     } else {
         branch.scenario.acts.len()

@@ -7,7 +7,7 @@ use lightcone_base::format::format_ms;
 use lightcone_diagram::svg::format_number;
 use lightcone_model::Model;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::{PACES, Session, SessionCommand, ViewCommand};
+use lightcone_model::session::{LiveCommand, PACES, PlayerCommand, Session, ViewCommand};
 use yew::prelude::*;
 
 const PLAY_ICON: &str = "M6 4.5 15 10l-9 5.5z";
@@ -36,26 +36,26 @@ pub(crate) fn PlaybackBar(
     }: &Props,
 ) -> Html {
     let s = model.get();
-    let (play, command) = if s.playback.is_playing() {
-        ("Pause", SessionCommand::TogglePlay)
+    let (play, command): (&str, Command) = if s.player.playback.is_playing() {
+        ("Pause", PlayerCommand::TogglePlay.into())
     } else if s.can_keep_running() {
-        ("Keep running", SessionCommand::KeepRunning)
+        ("Keep running", LiveCommand::KeepRunning.into())
     } else if s.is_at_end() {
-        ("Replay", SessionCommand::TogglePlay)
+        ("Replay", PlayerCommand::TogglePlay.into())
     } else {
-        ("Play", SessionCommand::TogglePlay)
+        ("Play", PlayerCommand::TogglePlay.into())
     };
     // Decimals would flicker during playback.
-    let now = if s.playback.is_playing() {
-        format_ms(s.playback.now_us() / 1000 * 1000)
+    let now = if s.player.playback.is_playing() {
+        format_ms(s.player.playback.now_us() / 1000 * 1000)
     } else {
-        format_ms(s.playback.now_us())
+        format_ms(s.player.playback.now_us())
     };
     html! {
         <footer class="transport" aria-label="Playback">
             <button
                 class="quiet back"
-                onclick={send(on_command, SessionCommand::SeekStep { forward: false })}
+                onclick={send(on_command, PlayerCommand::SeekStep { forward: false })}
                 aria-label="Previous step"
                 title="Previous step (Page Up)"
             >
@@ -66,14 +66,14 @@ pub(crate) fn PlaybackBar(
                 onclick={send(on_command, command)}
                 title={format!("{play} (Space)")}
             >
-                { icon(if s.playback.is_playing() { PAUSE_ICON } else { PLAY_ICON }) }
+                { icon(if s.player.playback.is_playing() { PAUSE_ICON } else { PLAY_ICON }) }
                 { play }
             </button>
             { forward_button(&s, actions.is_some(), on_command) }
-            if s.has_timeline() || s.viewport.is_overview() {
+            if s.has_timeline() || s.view.viewport.is_overview() {
                 <button
                     class="whole-run"
-                    aria-pressed={s.viewport.is_overview().to_string()}
+                    aria-pressed={s.view.viewport.is_overview().to_string()}
                     onclick={send(on_command, ViewCommand::ToggleOverview)}
                 >
                     { "Whole run" }
@@ -88,7 +88,7 @@ pub(crate) fn PlaybackBar(
             { speed_menu(&s, on_command) }
             if let Some(actions) = actions {
                 { actions.clone() }
-            } else if s.tree().branches().len() > 1 {
+            } else if s.document.tree().branches().len() > 1 {
                 <BranchMenu model={model.clone()} {on_command} />
             }
         </footer>
@@ -98,9 +98,9 @@ pub(crate) fn PlaybackBar(
 /// At the end there is no next step, so the same button plays the run again. Only on a stage does a
 /// paused live run go on by one step.
 fn forward_button(s: &Session, is_on_stage: bool, on_command: &Callback<Command>) -> Html {
-    if s.can_keep_running() && s.is_at_end() && !(is_on_stage && s.has_been_live()) {
+    if s.can_keep_running() && s.is_at_end() && !(is_on_stage && s.player.has_been_live()) {
         html! {
-            <button class="forward replay" onclick={send(on_command, SessionCommand::TogglePlay)}>
+            <button class="forward replay" onclick={send(on_command, PlayerCommand::TogglePlay)}>
                 { "Replay" }
             </button>
         }
@@ -108,7 +108,7 @@ fn forward_button(s: &Session, is_on_stage: bool, on_command: &Callback<Command>
         html! {
             <button
                 class="quiet forward"
-                onclick={send(on_command, SessionCommand::SeekStep { forward: true })}
+                onclick={send(on_command, PlayerCommand::SeekStep { forward: true })}
                 aria-label="Next step"
                 title="Next step (Page Down)"
             >
@@ -130,16 +130,16 @@ fn speed_menu(s: &Session, on_command: &Callback<Command>) -> Html {
     let choice = |pace: f64| {
         menu_choice(
             &format_pace(pace),
-            pace == s.playback.pace(),
-            SessionCommand::SetPace(pace),
+            pace == s.player.playback.pace(),
+            PlayerCommand::SetPace(pace),
             on_command,
         )
     };
     // These leave the menu open, since they are pressed many times in a row.
     let step = |forward: bool, text: &'static str, key: &'static str| {
-        let disabled = !forward && s.frame().position <= s.first_position();
+        let disabled = !forward && s.frame().position <= s.document.first_position();
         html! {
-            <button {disabled} onclick={send(on_command, SessionCommand::Step { forward })}>
+            <button {disabled} onclick={send(on_command, PlayerCommand::Step { forward })}>
                 { text }
                 <span aria-hidden="true">{ key }</span>
             </button>
@@ -148,8 +148,8 @@ fn speed_menu(s: &Session, on_command: &Callback<Command>) -> Html {
     html! {
         <Dropdown
             class="quiet speed"
-            label={format!("Speed: {}", format_pace(s.playback.pace()))}
-            text={format_pace(s.playback.pace())}
+            label={format!("Speed: {}", format_pace(s.player.playback.pace()))}
+            text={format_pace(s.player.playback.pace())}
         >
             { for PACES.map(choice) }
             <hr />

@@ -4,7 +4,7 @@ use super::playback_bar::Props;
 use super::{input_number, send, use_size};
 use lightcone_base::json::millis_text;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::{Session, SessionCommand, StoryStep};
+use lightcone_model::session::{PlayerCommand, Session, StoryStep};
 use lightcone_trace::{RecordId, RecordKind};
 use yew::prelude::*;
 
@@ -33,12 +33,12 @@ pub(super) fn Scrubber(
             let at_us = model
                 .get()
                 .time_at_slider_fraction(input_number(&e) / RANGE);
-            SessionCommand::Seek(at_us).into()
+            PlayerCommand::Seek(at_us).into()
         })
     };
 
     let steps = if *shows_steps {
-        &s.story.steps()[..s.revealed_step_count()]
+        &s.view.story.steps()[..s.revealed_step_count()]
     } else {
         &[]
     };
@@ -51,14 +51,14 @@ pub(super) fn Scrubber(
     let (steps, dotted) = steps.split_at(if has_numbers { steps.len() } else { 0 });
 
     let fractions = step_fractions(&s, steps, distance);
-    let current = s.story.current_step(s.run());
+    let current = s.view.story.current_step(s.run());
     let at_step = current.filter(|index| {
         steps
             .get(*index)
-            .is_some_and(|step| step.at_us == s.playback.now_us())
+            .is_some_and(|step| step.at_us == s.player.playback.now_us())
     });
     let fraction = at_step.map_or_else(
-        || s.slider_fraction(s.playback.view_us()),
+        || s.slider_fraction(s.player.playback.view_us()),
         |index| fractions[index],
     );
 
@@ -73,7 +73,7 @@ pub(super) fn Scrubber(
     };
     let text = format!(
         "{} of {} milliseconds",
-        millis_text(s.playback.now_us()),
+        millis_text(s.player.playback.now_us()),
         millis_text(s.end_us() as u64)
     );
     html! {
@@ -108,7 +108,7 @@ fn step_number(
     on_command: &Callback<Command>,
 ) -> Html {
     let class = classes!("number", is_current.then_some("current"));
-    let onclick = send(on_command, SessionCommand::GoToStep(index));
+    let onclick = send(on_command, PlayerCommand::GoToStep(index));
     html! {
         <i {class} style={left(fraction)} title={s.step_text(index)} {onclick}>{ index + 1 }</i>
     }

@@ -10,14 +10,14 @@ pub(crate) fn UndoButtons(props: &ControlProps) -> Html {
     let back = history_button(
         "Undo",
         "Ctrl+Z",
-        s.undo_history.undo_label(),
+        s.document.undo_history.undo_label(),
         "M8 5 4 9l4 4M4 9h8a4 4 0 0 1 0 8H9",
         send(&props.on_command, BranchCommand::Undo),
     );
     let forward = history_button(
         "Redo",
         "Ctrl+Shift+Z",
-        s.undo_history.redo_label(),
+        s.document.undo_history.redo_label(),
         "M12 5l4 4-4 4M16 9H8a4 4 0 0 0 0 8h3",
         send(&props.on_command, BranchCommand::Redo),
     );

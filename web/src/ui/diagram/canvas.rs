@@ -22,7 +22,7 @@ use lightcone_model::features::diagram::cut_placement::{
 };
 use lightcone_model::features::diagram::gestures::flick::PointerVelocity;
 use lightcone_model::page::command::{Command, MenuTarget};
-use lightcone_model::session::{Session, SessionCommand, ViewCommand};
+use lightcone_model::session::{PlayerCommand, Session, ViewCommand};
 use lightcone_trace::{NodeId, RecordId};
 use std::cell::Ref;
 use wasm_bindgen::JsCast;
@@ -146,7 +146,7 @@ impl Component for Diagram {
             Msg::PointerUp(e) => return self.on_pointer_up(ctx, &e),
             Msg::PointerLeave => {
                 ctx.props().scene.set_pointer_position(None);
-                emit(ctx, SessionCommand::Hover(None));
+                emit(ctx, ViewCommand::Hover(None));
                 point_at_message(&ctx.props().model, &ctx.props().on_command, None);
                 self.hovered_message = None;
                 self.hovered_lane = None;
@@ -171,7 +171,7 @@ impl Component for Diagram {
                 self.cancel_gestures();
                 let event = painted(ctx).event_at(at);
                 match event {
-                    Some(id) => emit(ctx, SessionCommand::CompareWith(id)),
+                    Some(id) => emit(ctx, ViewCommand::CompareWith(id)),
                     None => self.open_menu_at(ctx, at, client),
                 }
             }
@@ -192,8 +192,8 @@ impl Component for Diagram {
         let link = ctx.link();
 
         let vertical_class =
-            (session.lane_settings.orientation() == Orientation::Down).then_some("down");
-        let cutting = session.cut.is_some().then_some("cutting");
+            (session.view.lane_settings.orientation() == Orientation::Down).then_some("down");
+        let cutting = session.view.cut.is_some().then_some("cutting");
         let graspable = (self.hovered_message.is_some() || self.arrowhead_drag.is_some())
             .then_some("graspable");
 
@@ -266,7 +266,7 @@ fn accessible_label(session: &Session) -> String {
             "processes"
         ),
         pluralize(session.frame().position, "event", "events"),
-        lightcone_base::json::millis_text(session.playback.now_us()),
+        lightcone_base::json::millis_text(session.player.playback.now_us()),
     )
 }
 
@@ -340,7 +340,7 @@ fn update_lane_name_tooltip(props: &Props, e: &PointerEvent, at: Point) {
         let effect = name_command(&s, &name).map_or("for options", |(_, effect)| effect);
         format!(
             "{}: click {effect}, drag to move it",
-            s.process_name(name.node)
+            s.document.process_name(name.node)
         )
     });
     if element.title() != tip {
@@ -350,7 +350,7 @@ fn update_lane_name_tooltip(props: &Props, e: &PointerEvent, at: Point) {
 
 /// What a click on a lane's name does instead of opening its menu, with the words for its tooltip.
 fn name_command(s: &Session, name: &NameHitbox) -> Option<(ViewCommand, &'static str)> {
-    if s.lane_settings.collapsed().contains(&name.node) {
+    if s.view.lane_settings.collapsed().contains(&name.node) {
         Some((ViewCommand::ToggleLane(name.node), "to expand this lane"))
     } else {
         name.toggles_group.then_some((
@@ -369,7 +369,7 @@ fn position_on_canvas(e: &MouseEvent) -> Point {
 
 /// With a cut, arrow keys move the selected handle and Tab changes lanes.
 fn cut_command_for_key(s: &Session, e: &KeyboardEvent) -> Option<ViewCommand> {
-    let selected = s.cut.as_ref()?.selected_lane();
+    let selected = s.view.cut.as_ref()?.selected_lane();
     let lanes = s.lanes();
     let index = lanes.iter().position(|lane| *lane == selected)?;
     Some(match (e.key().as_str(), e.shift_key()) {
@@ -386,7 +386,7 @@ fn cut_command_for_key(s: &Session, e: &KeyboardEvent) -> Option<ViewCommand> {
 /// How a press at `at` moves the cut. `None` if there is no cut, or the press is outside the plot.
 fn cut_drag_at(s: &Session, scene: &Scene, at: Point) -> Option<CutDrag> {
     let is_on_plot = scene.plot.is_some_and(|plot| plot.contains(at));
-    if s.cut.is_none() || !is_on_plot {
+    if s.view.cut.is_none() || !is_on_plot {
         return None;
     }
     Some(
@@ -397,7 +397,7 @@ fn cut_drag_at(s: &Session, scene: &Scene, at: Point) -> Option<CutDrag> {
 }
 
 /// The zoom for a finger that has moved from `before` to `at`, while another rests at `other`.
-fn pinch_command(scene: &Scene, before: Point, at: Point, other: Point) -> SessionCommand {
+fn pinch_command(scene: &Scene, before: Point, at: Point, other: Point) -> ViewCommand {
     // Only distances along the time axis count.
     let (before, _) = scene.along(before);
     let (at, _) = scene.along(at);
@@ -407,7 +407,7 @@ fn pinch_command(scene: &Scene, before: Point, at: Point, other: Point) -> Sessi
     let new_distance = (at - other).abs().max(PINCH_DISTANCE_MIN_PX);
     let middle = (at + other) / 2.0;
     let (left, width) = scene.plot_span();
-    SessionCommand::Zoom {
+    ViewCommand::Zoom {
         factor: f64::from(old_distance / new_distance),
         centre: f64::from((middle - left) / width),
     }
@@ -422,7 +422,7 @@ impl Diagram {
             .scene
             .begin_drag(move || link.send_message(Msg::CancelDrag))
         {
-            emit(ctx, SessionCommand::Hover(None));
+            emit(ctx, ViewCommand::Hover(None));
         }
     }
 
@@ -584,9 +584,9 @@ impl Diagram {
     fn hover_at(ctx: &Context<Self>, e: &PointerEvent, at: Point) {
         let event = painted(ctx).event_at(at);
         update_lane_name_tooltip(ctx.props(), e, at);
-        let before = ctx.props().model.get().selection.hover();
+        let before = ctx.props().model.get().view.selection.hover();
         if event != before {
-            emit(ctx, SessionCommand::Hover(event));
+            emit(ctx, ViewCommand::Hover(event));
         }
     }
 
@@ -692,7 +692,7 @@ impl Diagram {
         let ring = drag_request::ring_at(&ctx.props().model.get(), &painted(ctx), pointer.start);
         match message.or(ring.map(MenuTarget::Node)) {
             Some(target) => emit(ctx, Command::open_menu(target, client)),
-            None => emit(ctx, SessionCommand::Select(None)),
+            None => emit(ctx, ViewCommand::Select(None)),
         }
     }
 
@@ -738,10 +738,10 @@ impl Diagram {
     /// Pauses for a drag. A live run waits by itself, and goes on afterwards.
     fn stop_time(ctx: &Context<Self>) {
         let s = ctx.props().model.get();
-        let must_pause = s.playback.is_playing() && !s.playback.is_live();
+        let must_pause = s.player.playback.is_playing() && !s.player.playback.is_live();
         drop(s);
         if must_pause {
-            emit(ctx, SessionCommand::TogglePlay);
+            emit(ctx, PlayerCommand::TogglePlay);
         }
     }
 

@@ -12,7 +12,7 @@ const LISTED_MAX: usize = 40;
 #[component]
 pub(crate) fn CutBar(props: &ControlProps) -> Html {
     let s = props.model.get();
-    let Some(cut) = &s.cut else {
+    let Some(cut) = &s.view.cut else {
         return html! {};
     };
     let consistent = cut.report().is_consistent();
@@ -22,7 +22,7 @@ pub(crate) fn CutBar(props: &ControlProps) -> Html {
         <div class={classes!("cut-bar", (!consistent).then_some("torn"))}>
             <p role="status">
                 <b>{ if consistent { "✓ " } else { "✕ " } }{ cut.describe(s.run()) }</b>
-                if let Some(text) = cut.describe_selected_handle(s.run(), &s.detail) {
+                if let Some(text) = cut.describe_selected_handle(s.run(), &s.view.detail) {
                     <span>{ text }</span>
                 }
             </p>

@@ -52,7 +52,7 @@ pub(crate) fn DrawingBar(
     let delete = s
         .delete_selected_command()
         .map(|delete| send(on_command, delete));
-    let [first, second] = s.selection.selected();
+    let [first, second] = s.view.selection.selected();
     let rename = second
         .or(first)
         .filter(|&id| can_have_name(&s, id))

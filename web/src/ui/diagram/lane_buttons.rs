@@ -70,7 +70,7 @@ fn own_lanes(s: &Session, positions: &[f32]) -> Vec<(NodeId, f32)> {
             continue;
         };
         let is_shared = positions.iter().filter(|&&other| other == y).count() > 1;
-        if y > 0.0 && !is_shared && !s.lane_settings.collapsed().contains(&node) {
+        if y > 0.0 && !is_shared && !s.view.lane_settings.collapsed().contains(&node) {
             lanes.push((node, y));
         }
     }

@@ -38,7 +38,7 @@ pub(super) fn render_drop_preview(s: &Session, scene: &Scene, node: NodeId, at: 
     let from = scene.along((0.0, drop_position));
     let to = scene.along((end, drop_position));
     let label_position = (plot.x.max(from.0) + 8.0, plot.y.max(from.1 - 6.0));
-    let name = s.process_name(node);
+    let name = s.document.process_name(node);
     html! {
         <>{ svg_line("lane-goal", from, to) }{ svg_text(name, label_position, None) }</>
     }

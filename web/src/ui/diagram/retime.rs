@@ -25,7 +25,7 @@ pub(super) fn focus_ring_and_label(
     let (mark, name) = match target {
         MenuTarget::Node(node) => (
             lane_focus_ring(scene.orientation, x, y),
-            s.process_name(node).to_string(),
+            s.document.process_name(node).to_string(),
         ),
         MenuTarget::Message(id, _) => (
             svg_circle("key-mark", (x, y), 11.0),
@@ -57,7 +57,8 @@ fn arrival_description(s: &Session, arrow: &InFlightArrow) -> &'static str {
         sides.is_some_and(|(one, other)| one != other)
             || frame.network.blocked.contains(&(f.from, f.to))
     });
-    let is_down = flight.is_some_and(|f| s.process_status(usize::from(f.to)) == Status::Crashed);
+    let is_down =
+        flight.is_some_and(|f| s.document.process_status(usize::from(f.to)) == Status::Crashed);
     if is_cut {
         "is blocked"
     } else if is_down {

@@ -23,7 +23,7 @@ pub(crate) struct Props {
 pub(crate) fn SearchField(props: &Props) -> Html {
     let s = props.model.get();
     let on_command = &props.on_command;
-    let finder = s.search.as_ref();
+    let finder = s.view.search.as_ref();
     let text = finder.map(|f| f.text().to_string()).unwrap_or_default();
     let glossary = use_context::<GlossaryContext>();
     let definition = glossary

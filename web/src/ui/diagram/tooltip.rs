@@ -30,10 +30,10 @@ pub(crate) fn EventTooltip(props: &Props) -> Html {
     let s = props.model.get();
     let scene = props.scene.painted.borrow();
 
-    let (run, index, hover) = match (s.comparison(), props.for_compared_run) {
+    let (run, index, hover) = match (s.document.comparison(), props.for_compared_run) {
         (None, true) => return html! {},
         (Some(compare), true) => (&compare.run, &compare.index, compare.hover),
-        (_, false) => (s.run(), s.index(), s.selection.hover()),
+        (_, false) => (s.run(), s.index(), s.view.selection.hover()),
     };
     let hitbox = hover.filter(|&id| id < run.trace().len());
     let hitbox = hitbox.and_then(|id| scene.events.iter().find(|e| e.id == id));
@@ -44,8 +44,8 @@ pub(crate) fn EventTooltip(props: &Props) -> Html {
     let record = run.trace().record(hitbox.id);
     let (x, y) = scene.position_of(hitbox.id).unwrap_or(hitbox.at);
     let shares_mark = |id| scene.position_of(id) == Some((x, y));
-    let step = if !props.for_compared_run && !s.question.hides_explanations() {
-        s.story.step_text_at(&shares_mark)
+    let step = if !props.for_compared_run && !s.view.question.hides_explanations() {
+        s.view.story.step_text_at(&shares_mark)
     } else {
         None
     };

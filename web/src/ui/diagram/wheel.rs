@@ -3,7 +3,7 @@
 use super::SceneRef;
 use lightcone_diagram::scene::Point;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::SessionCommand;
+use lightcone_model::session::ViewCommand;
 use web_sys::WheelEvent;
 use yew::TargetCast;
 
@@ -22,10 +22,10 @@ pub(crate) fn wheel_command(scene: &SceneRef, e: &WheelEvent, at: Point) -> Comm
     let (dx, dy) = (e.delta_x() * unit, e.delta_y() * unit);
     if e.shift_key() || dx.abs() > dy.abs() {
         let delta = if dx == 0.0 { dy } else { dx };
-        return Command::Session(SessionCommand::Pan(delta / f64::from(width)));
+        return Command::View(ViewCommand::Pan(delta / f64::from(width)));
     }
     let anchor = f64::from((scene.along(at).0 - left) / width).clamp(0.0, 1.0);
-    Command::Session(SessionCommand::Zoom {
+    Command::View(ViewCommand::Zoom {
         factor: wheel_factor(dy),
         centre: anchor,
     })

@@ -369,12 +369,12 @@ fn render_questions(
     // The diagram's selection and cut mean nothing in other runs.
     let is_open = editor.current_index() == Some(editor.selected);
     let selected = if is_open {
-        s.selection.selected()
+        s.view.selection.selected()
     } else {
         [None; 2]
     };
     let preferred = [0, 1].map(|side| picked[side].or(selected[side]));
-    let cut = if is_open { s.cut.as_ref() } else { None };
+    let cut = if is_open { s.view.cut.as_ref() } else { None };
     let cut_question = cut.map(|cut| CausalQuestion::about_cut(s.run(), &cut.bounds()));
 
     let send = |edit: ReportEdit| on_message.reform(move |_: MouseEvent| Msg::Edit(edit.clone()));

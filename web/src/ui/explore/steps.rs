@@ -26,12 +26,15 @@ pub(crate) fn FailureSteps(props: &Props) -> Html {
         .violations()
         .into_iter()
         .find(|violation| *violation == props.violation);
-    let steps = use_memo((s.record_ids_cache_key(), current), |(_, current)| {
-        current
-            .iter()
-            .flat_map(|violation| violation_summary::summary_steps(s.run(), violation))
-            .collect::<Vec<_>>()
-    });
+    let steps = use_memo(
+        (s.document.record_ids_cache_key(), current),
+        |(_, current)| {
+            current
+                .iter()
+                .flat_map(|violation| violation_summary::summary_steps(s.run(), violation))
+                .collect::<Vec<_>>()
+        },
+    );
     let all = steps.clone();
     render_list(
         &steps,

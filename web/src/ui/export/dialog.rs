@@ -46,7 +46,7 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
     let dialog_ref = use_modal();
     let on_change = use_options(props.initial_options);
     let options = on_change.get();
-    let compared_names = props.model.get().compared_names();
+    let compared_names = props.model.get().document.compared_names();
     let subjects = &SUBJECTS[usize::from(compared_names.is_none())..];
     let subject = use_state(|| subjects[0].0);
 

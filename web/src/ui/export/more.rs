@@ -181,7 +181,7 @@ fn appearance_rows(s: &Session, options: ExportOptions, on_change: &OptionsHandl
 /// The parts of a run that are not given in steps.
 fn range_rows(s: &Session, options: ExportOptions, on_change: &OptionsHandle) -> Html {
     // Only events simulated so far can be exported.
-    let whole_run_label = if s.is_at_end() || s.is_in_the_past() {
+    let whole_run_label = if s.is_at_end() || s.document.is_in_the_past() {
         "Whole run"
     } else {
         "Everything so far"
@@ -197,7 +197,7 @@ fn range_rows(s: &Session, options: ExportOptions, on_change: &OptionsHandle) ->
         (ExportRange::WholeRun, whole_run_label),
         (ExportRange::TimeRange, "Time range"),
     ];
-    if s.selection.selected()[0].is_some() {
+    if s.view.selection.selected()[0].is_some() {
         ranges.push((ExportRange::CausalPast, "Causes of the selected event"));
     }
 

@@ -7,7 +7,7 @@ use lightcone_model::features::actions::faults::{
 };
 use lightcone_model::page::command::{Command, MenuTarget};
 use lightcone_model::page::screen::{ScreenCommand, Section};
-use lightcone_model::session::{Session, SessionCommand};
+use lightcone_model::session::{LiveCommand, Session};
 use lightcone_protocol::{Situation, SituationSetup};
 use lightcone_trace::Action;
 use lightcone_trace::frame::Status;
@@ -103,7 +103,7 @@ pub(super) fn MoreFaults(ControlProps { model, on_command }: &ControlProps) -> H
             }
             <button
                 class="wide"
-                onclick={send(on_command, SessionCommand::Settle)}
+                onclick={send(on_command, LiveCommand::Settle)}
                 title="Heals the network, stops message loss and new requests, restarts or \
                        resumes every process, then checks liveness"
             >

@@ -236,7 +236,7 @@ pub(crate) fn NetworkSection(props: &SectionProps) -> Html {
                 />
                 { own_links(&s, props.frame.is_expanded, on_command) }
                 { percent_slider("Loss", network.loss_ppm, loss, on_command) }
-                if let Some((change, name)) = s.late_network_change() {
+                if let Some((change, name)) = s.document.late_network_change() {
                     <button
                         class="link replay"
                         onclick={send(on_command, Command::ReplayWithNetwork(change, name.clone()))}

@@ -14,7 +14,7 @@ use lightcone_model::session::requests::{
     AutomaticRequest, RequestOption, Subjects, args_json, argument_suggestions, argument_value,
     options_by_node, request_json, situation_for,
 };
-use lightcone_model::session::{ScenarioCacheKey, Session, SessionCommand};
+use lightcone_model::session::{LiveCommand, ScenarioCacheKey, Session};
 use lightcone_scenario::Scenario;
 use lightcone_spec::{LabSpec, Operation, Param, ParamType};
 use lightcone_trace::NodeId;
@@ -86,9 +86,9 @@ fn traffic_switch(s: &Session, on_command: &Callback<Command>) -> Html {
     if s.is_holding() {
         return Html::default();
     }
-    let checked = s.sends_requests();
-    let onchange = on_command.reform(move |_: Event| SessionCommand::SendRequests(!checked).into());
-    let restart = on_command.reform(|_: MouseEvent| SessionCommand::RestartTraffic.into());
+    let checked = s.player.sends_requests();
+    let onchange = on_command.reform(move |_: Event| LiveCommand::SendRequests(!checked).into());
+    let restart = on_command.reform(|_: MouseEvent| LiveCommand::RestartTraffic.into());
     html! {
         <>
             <label class="switch hold-switch traffic">
@@ -133,7 +133,7 @@ fn subject_row(subjects: &Subjects, current: &str, on_choose: &Callback<String>)
 #[component]
 fn RequestPicker(ControlProps { model, on_command }: &ControlProps) -> Html {
     let s = model.get();
-    let key = s.scenario_cache_key();
+    let key = s.document.scenario_cache_key();
     let subjects = use_memo(key, |_| Subjects::of(s.run().scenario()));
 
     // The user's choice of subject lasts until the next action changes the scenario's key. The
@@ -174,12 +174,12 @@ fn request_item(
     option: &RequestOption,
     on_command: &Callback<Command>,
 ) -> Html {
-    let status = s.process_status(node.into());
+    let status = s.document.process_status(node.into());
     let refusal = disabled_reason(status, "request");
     let onclick = close_and_send(on_command, Command::Action(option.action.clone()));
     html! {
         <button disabled={refusal.is_some()} title={refusal} {onclick}>
-            { format!("{}: {}", process_label(s.process_name(node), status), option.label) }
+            { format!("{}: {}", process_label(s.document.process_name(node), status), option.label) }
         </button>
     }
 }
@@ -223,14 +223,14 @@ fn RequestForm(props: &ControlProps) -> Html {
         eligible_nodes.first().copied().unwrap_or(0)
     };
 
-    let refusal = disabled_reason(s.process_status(target), "request");
+    let refusal = disabled_reason(s.document.process_status(target), "request");
     let (fields, json) = argument_fields_and_json(operation, s.run().scenario(), target, &values);
     let onclick = send(&props.on_command, Command::ActionJson(json));
     let process_option = |&i: &usize| {
         select_option(
             i,
             i == target,
-            process_label(&names[i], s.process_status(i)),
+            process_label(&names[i], s.document.process_status(i)),
         )
     };
     let on_node = set_state(&chosen_node, selected_index);

@@ -19,7 +19,8 @@ pub(crate) fn SwitchesPanel(props: &ControlProps) -> Html {
     let spec = s.lab().spec();
     let enabled = &s.run().scenario().setup.broken;
     let is_unexposed = !s.run().is_violated()
-        && s.builtin()
+        && s.document
+            .builtin()
             .is_none_or(|builtin| !is_example(spec, builtin.id, enabled));
     let item = |switch: &'static Switch| {
         let is_enabled = enabled.contains(&switch.name);

@@ -64,7 +64,7 @@ pub(super) fn render_task(
                 if !check.allowed_actions.is_empty() {
                     <p>{ format!("Allowed actions: {}", check.allowed_actions.join(", ")) }</p>
                 }
-                if player.actions_used(s) > 0 && !s.playback.is_playing() && !s.is_at_end() {
+                if player.actions_used(s) > 0 && !s.player.playback.is_playing() && !s.is_at_end() {
                     <p>{ "Press Play to see what your actions lead to." }</p>
                 }
                 <div

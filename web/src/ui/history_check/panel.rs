@@ -34,9 +34,10 @@ pub(crate) fn HistoryPanel(
     let on_history = on_command.reform(Command::History);
     // The history updates with the run.
     let check = on_history.reform(|()| HistoryCommand::CheckOpenRun);
-    use_effect_with((s.scenario_cache_key(), s.run().trace().len()), move |_| {
-        check.emit(())
-    });
+    use_effect_with(
+        (s.document.scenario_cache_key(), s.run().trace().len()),
+        move |_| check.emit(()),
+    );
     html! {
         <div class="history">
             <div class="head">

@@ -39,7 +39,7 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
         .collect();
     ids.sort_unstable();
 
-    let current = s.selection.selected()[0].or_else(|| {
+    let current = s.view.selection.selected()[0].or_else(|| {
         let latest = latest_event(&s)?;
         let last_before = |end: RecordId| ids.iter().copied().rfind(|id| *id < end);
         // The event of a very long step lies before all rows.
@@ -57,7 +57,7 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
         && HALVES_ROWS.contains(&ids.len());
 
     let row = |&id: &RecordId| {
-        let is_current = current == Some(id) || s.selection.selected()[1] == Some(id);
+        let is_current = current == Some(id) || s.view.selection.selected()[1] == Some(id);
         render_clock_row(&s, id, is_current, on_command)
     };
 
@@ -170,7 +170,7 @@ pub(crate) fn RelationView(ControlProps { model, .. }: &ControlProps) -> Html {
     let Some((a, b, relation)) = related_events(&s) else {
         return placeholder("Once two events have happened, their clocks are compared here.");
     };
-    if s.question.are_clocks_hidden(a.max(b)) || s.question.hides_explanations() {
+    if s.view.question.are_clocks_hidden(a.max(b)) || s.view.question.hides_explanations() {
         return placeholder("Hidden until you answer.");
     }
 

@@ -18,7 +18,7 @@ pub(crate) fn EventTable(props: &ControlProps) -> Html {
 
     // Show the page of the event in focus, unless the user has turned to another.
     let selected_page = use_state(|| None::<u32>);
-    let focus = s.selection.selected()[0].unwrap_or(s.frame().position.saturating_sub(1));
+    let focus = s.view.selection.selected()[0].unwrap_or(s.frame().position.saturating_sub(1));
     let last = total.saturating_sub(1) / ROWS_PER_PAGE;
     let page = selected_page.unwrap_or(focus / ROWS_PER_PAGE).min(last);
     let go_to_page = |to: Option<u32>| set_state(&selected_page, move |_| to);
@@ -62,7 +62,7 @@ pub(crate) fn EventTable(props: &ControlProps) -> Html {
 fn render_row(s: &Session, id: RecordId, is_current: bool, on_command: &Callback<Command>) -> Html {
     let [_, _, process, kind, description, lamport, vector] = event_cells(s, id);
     let ms = format_amount(s.run().trace().record(id).at_us, "");
-    let is_selected = s.selection.selected().contains(&Some(id));
+    let is_selected = s.view.selection.selected().contains(&Some(id));
     let class = classes!(
         (id >= s.frame().position).then_some("ahead"),
         is_current.then_some("current"),

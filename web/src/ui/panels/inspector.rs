@@ -30,7 +30,7 @@ pub(crate) fn WhySection(props: &SectionProps) -> Html {
     let on_command = &props.frame.on_command;
     let content = html! {
         <>
-            if props.frame.is_hidden {} else if s.question.hides_explanations() {
+            if props.frame.is_hidden {} else if s.view.question.hides_explanations() {
                 <p class="note">{ "Hidden until you answer." }</p>
             } else if let Some((a, b, relation)) = compared_events(&s) {
                 { render_relation(&s, a, b, relation) }
@@ -45,9 +45,9 @@ pub(crate) fn WhySection(props: &SectionProps) -> Html {
             } else {
                 <p class="note">{ "Nothing has happened yet." }</p>
             }
-            if s.question.hides_explanations() {} else if s.selection.selected() == [None, None] {
+            if s.view.question.hides_explanations() {} else if s.view.selection.selected() == [None, None] {
                 <p class="note hint">{ "Click any event to have it explained." }</p>
-            } else if s.selection.selected()[1].is_none() {
+            } else if s.view.selection.selected()[1].is_none() {
                 <p class="note hint">
                     { if platform::matches_media("(pointer: coarse)") {
                         "Press and hold another event to compare."
@@ -77,16 +77,16 @@ pub(crate) fn ScreenReaderStatus(props: &ControlProps) -> Html {
 }
 
 fn screen_reader_text(s: &Session) -> String {
-    if s.playback.is_playing() {
+    if s.player.playback.is_playing() {
         return String::new();
     }
     if let Some(explanation) = s.pinned_explanation() {
         return explanation.sentence.clone();
     }
 
-    if let [Some(a), Some(b)] = s.selection.selected() {
-        let relation_text = match s.selection.relation(s.run()) {
-            Some(_) if s.question.hides_explanations() => "and",
+    if let [Some(a), Some(b)] = s.view.selection.selected() {
+        let relation_text = match s.view.selection.relation(s.run()) {
+            Some(_) if s.view.question.hides_explanations() => "and",
             Some((_, _, Relation::Before)) => "happened before",
             Some((_, _, Relation::After)) => "happened after",
             Some((_, _, Relation::Concurrent)) => "is concurrent with",
@@ -112,18 +112,21 @@ fn screen_reader_text(s: &Session) -> String {
 /// Whether an event is only the last of the processes' starts, whose lane may even be hidden. A
 /// program's start runs code.
 fn is_idle_start(s: &Session, id: RecordId) -> bool {
-    let is_chosen = s.selection.hover() == Some(id) || s.selection.selected().contains(&Some(id));
-    s.run().trace().record(id).kind == RecordKind::Boot && s.program().is_none() && !is_chosen
+    let is_chosen =
+        s.view.selection.hover() == Some(id) || s.view.selection.selected().contains(&Some(id));
+    s.run().trace().record(id).kind == RecordKind::Boot
+        && s.document.program().is_none()
+        && !is_chosen
 }
 
 /// The two selected events, unless the pointer is on a third.
 fn compared_events(s: &Session) -> Option<(RecordId, RecordId, Relation)> {
-    let hover = s.selection.hover();
-    let hovers_other = hover.is_some() && !s.selection.selected().contains(&hover);
+    let hover = s.view.selection.hover();
+    let hovers_other = hover.is_some() && !s.view.selection.selected().contains(&hover);
     if hovers_other {
         None
     } else {
-        s.selection.relation(s.run())
+        s.view.selection.relation(s.run())
     }
 }
 
@@ -131,12 +134,12 @@ fn compared_events(s: &Session) -> Option<(RecordId, RecordId, Relation)> {
 fn leads_with_facts(s: &Session, id: RecordId) -> bool {
     let has_clocks =
         s.lab().spec().clocks != ClockLabels::None || s.lab().spec().own_clock.is_some();
-    s.selection.selected()[0] == Some(id) && has_clocks && s.explanation(id).is_none()
+    s.view.selection.selected()[0] == Some(id) && has_clocks && s.explanation(id).is_none()
 }
 
 /// Shows nothing during playback, because finding the facts takes a pass over the whole run.
 fn render_facts(s: &Session, id: RecordId) -> Html {
-    if s.playback.is_playing() {
+    if s.player.playback.is_playing() {
         return html! {};
     }
     let Some(facts) = event_facts(s, id) else {
@@ -168,7 +171,7 @@ fn render_event(
     let what = html! {
         <h3 class="what">{ event_description(s, id) }</h3>
     };
-    if s.question.are_clocks_hidden(id) {
+    if s.view.question.are_clocks_hidden(id) {
         return html! {
             <>
                 { what }
@@ -215,7 +218,7 @@ fn render_long_answer(
         .or_else(|| reasons.next());
     let own_clock = s.lab().spec().own_clock;
     let shows_clocks = !matches!(
-        s.detail.clock_labels(),
+        s.view.detail.clock_labels(),
         ClockLabels::None | ClockLabels::Own
     );
     html! {
@@ -261,7 +264,7 @@ fn render_short_answer(s: &Session, id: RecordId, what: Html) -> Html {
         .explanation(id)
         .map(|e| e.sentence)
         .or_else(|| explain_handler(s, id))
-        .or_else(|| s.story.reason_for_step(s.run(), id));
+        .or_else(|| s.view.story.reason_for_step(s.run(), id));
     let answer = answer.or_else(|| {
         s.run()
             .reasons(id)
@@ -272,9 +275,14 @@ fn render_short_answer(s: &Session, id: RecordId, what: Html) -> Html {
     });
 
     // The list of steps already says what has happened. Beside the editor there is no list.
-    let is_pointed_at = s.selection.selected()[0].is_some() || s.selection.hover().is_some();
+    let is_pointed_at =
+        s.view.selection.selected()[0].is_some() || s.view.selection.hover().is_some();
     let step = if answer.is_some() && !is_pointed_at {
-        s.story.steps().iter().position(|step| step.explained == id)
+        s.view
+            .story
+            .steps()
+            .iter()
+            .position(|step| step.explained == id)
     } else {
         None
     };
@@ -308,7 +316,7 @@ fn explain_handler(s: &Session, id: RecordId) -> Option<String> {
         return Some(text);
     }
     let is_due =
-        !s.playback.is_playing() && s.run().trace().record(id).kind != RecordKind::Violation;
+        !s.player.playback.is_playing() && s.run().trace().record(id).kind != RecordKind::Violation;
     let handler = is_due.then(|| s.debugger().handler(id))??;
     s.run().explain_handler(&handler)
 }
@@ -363,7 +371,7 @@ fn render_reason(
             if explained_node != trace.record(id).node {
                 { event_link(
                     explained_id,
-                    format!("{}:", s.process_name(explained_node)),
+                    format!("{}:", s.document.process_name(explained_node)),
                     on_command,
                 ) }
                 { " " }
@@ -389,7 +397,7 @@ fn render_process_state(s: &Session, id: RecordId) -> Html {
     };
     html! {
         <details class="data state" open=true>
-            <summary>{ format!("{} now", s.process_name(node)) }</summary>
+            <summary>{ format!("{} now", s.document.process_name(node)) }</summary>
             <dl>
                 for field in &process.fields {
                     { definition(with_glossary_terms(field.name.clone()), &field.value) }
@@ -448,7 +456,7 @@ fn render_clocks(s: &Session, id: RecordId) -> Html {
     let is_incorrect = clocks.correct.is_some();
 
     // Hide the vectors while the diagram shows only Lamport clocks.
-    let shows_vectors = s.detail.clock_labels() != ClockLabels::Lamport;
+    let shows_vectors = s.view.detail.clock_labels() != ClockLabels::Lamport;
     let names: &[String] = if shows_vectors {
         s.run().display_names()
     } else {

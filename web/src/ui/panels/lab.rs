@@ -33,7 +33,11 @@ pub(crate) fn LabPanel(props: &Props) -> Html {
         hovered,
         on_command: props.on_command.clone(),
     };
-    let panel = s.panels().iter().find(|panel| panel.title() == props.title);
+    let panel = s
+        .document
+        .panels()
+        .iter()
+        .find(|panel| panel.title() == props.title);
     let (current_row, conclusion) = match panel {
         Some(Panel::Chips {
             rows, conclusion, ..

@@ -9,7 +9,7 @@ use lightcone_base::format::{capitalised, pluralize};
 use lightcone_engine::{Run, UncheckedReason, ViolationReport, unchecked_reasons};
 use lightcone_model::page::command::Command;
 use lightcone_model::page::screen::{ScreenCommand, Tool};
-use lightcone_model::session::{Session, SessionCommand};
+use lightcone_model::session::{Session, ViewCommand};
 use lightcone_protocol::UncheckedRule;
 use lightcone_trace::frame::RuleFrame;
 use yew::prelude::*;
@@ -182,7 +182,7 @@ fn collapsed_rules_label(collapsed: usize, unchecked: usize, has_violation: bool
 
 fn show_event_link(event: u32, on_command: &Callback<Command>) -> Html {
     html! {
-        <button class="link" onclick={send(on_command, SessionCommand::Select(Some(event)))}>
+        <button class="link" onclick={send(on_command, ViewCommand::Select(Some(event)))}>
             { "Go to the event" }
         </button>
     }

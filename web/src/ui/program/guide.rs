@@ -1,8 +1,7 @@
 //! The current step of the guide "Build it yourself".
 
 use super::render_inline_code;
-use lightcone_labs::program::guide;
-use lightcone_labs::program::guide::STEPS;
+use lightcone_labs::program::guide::{self, STEPS};
 use lightcone_model::Model;
 use lightcone_model::features::program::ProgramCommand;
 use yew::prelude::*;
@@ -25,7 +24,7 @@ pub(super) fn GuideStep(props: &Props) -> Html {
     let run = session.run();
     let until_us = run.scenario().until_us;
     let violation = run.violations().into_iter().next();
-    let has_ended = session.playback.view_us() >= until_us as f64;
+    let has_ended = session.player.playback.view_us() >= until_us as f64;
     let unchecked = run.unchecked_rules().into_iter().next();
     let is_simulated = run.interruption().is_none() || run.now_us() >= until_us;
     let is_complete = has_ended && is_simulated;

@@ -44,7 +44,7 @@ fn halt_reason(session: &Session, rejected: Option<&RejectedEdit>) -> Option<Hal
         None => {
             let is_behind = |kind| {
                 kind != InterruptionKind::Yielded
-                    || session.playback.view_us() > session.run().now_us() as f64
+                    || session.player.playback.view_us() > session.run().now_us() as f64
             };
             let Interruption {
                 kind,
@@ -91,7 +91,7 @@ pub(crate) fn ProgramPanel(
     let help = use_state(|| false);
     let changes = use_state(|| false);
     let session = model.get();
-    let Some(program) = session.program() else {
+    let Some(program) = session.document.program() else {
         return html! {};
     };
     let text = rejected.as_ref().map_or(program.source.into(), |rejected| {
@@ -146,7 +146,7 @@ pub(crate) fn ProgramPanel(
                 text={&text}
                 error={error.clone()}
                 {handler}
-                is_selected={session.selection.selected()[0].is_some()}
+                is_selected={session.view.selection.selected()[0].is_some()}
                 original={original.filter(|original| *changes && text != *original)}
                 {on_command}
             />

@@ -8,7 +8,7 @@ use lightcone_labs::program::variable_rank;
 use lightcone_model::Model;
 use lightcone_model::page::command::Command;
 use lightcone_model::session::descriptions::event_description;
-use lightcone_model::session::{ProcessVariables, Session, SessionCommand};
+use lightcone_model::session::{ProcessVariables, Session, ViewCommand};
 use lightcone_spec::Value;
 use lightcone_trace::NodeId;
 use lightcone_trace::debugger::{HandlerFailure, StackFrame, Variable, VariableChange};
@@ -37,7 +37,7 @@ pub(crate) fn VariablesView(ControlProps { model, on_command }: &ControlProps) -
     let area = use_node_ref();
     let focus = s.debugged_handler().map(|handler| handler.node);
     let moment = (
-        s.record_ids_cache_key(),
+        s.document.record_ids_cache_key(),
         s.run().position(),
         focus,
         (*target).clone(),
@@ -268,7 +268,10 @@ fn render_table(s: &Session, focus: Option<NodeId>, on_select: &Callback<History
     rows.sort_unstable();
     rows.dedup();
     rows.sort_by_cached_key(|name| {
-        variable_rank(s.program().map_or("", |program| program.source), name)
+        variable_rank(
+            s.document.program().map_or("", |program| program.source),
+            name,
+        )
     });
 
     let name_chars = rows
@@ -328,7 +331,7 @@ fn render_heading(
     process: &ProcessVariables,
     focus: Option<NodeId>,
 ) -> Html {
-    let (class, status) = match s.process_status(node) {
+    let (class, status) = match s.document.process_status(node) {
         Status::Crashed if failure(process).is_some() => ("down", "failed"),
         Status::Crashed if process.is_at_fault => ("down", "at fault, crashed later"),
         Status::Crashed => ("down", "crashed"),
@@ -455,7 +458,7 @@ fn VariableHistory(
 
     // Replaying for every frame would slow playback down, so the list is completed at the next
     // pause.
-    let known_records = if s.playback.is_playing() {
+    let known_records = if s.player.playback.is_playing() {
         0
     } else {
         run.trace().len()
@@ -467,7 +470,7 @@ fn VariableHistory(
     let history = use_memo(
         (
             target.clone(),
-            s.record_ids_cache_key(),
+            s.document.record_ids_cache_key(),
             known_records.min(end),
         ),
         |_| {
@@ -485,7 +488,7 @@ fn VariableHistory(
         .iter()
         .rfind(|change| change.event < run.position())
         .map(|change| change.event);
-    let select = |event| send(on_command, SessionCommand::Select(Some(event)));
+    let select = |event| send(on_command, ViewCommand::Select(Some(event)));
     let row = |change: &VariableChange| {
         render_change(
             &s,

@@ -48,8 +48,8 @@ pub(crate) fn Header(
         GuideCommand::Open
     });
     let is_narrow = platform::is_narrow_screen();
-    let is_algorithm = s.is_gallery_algorithm();
-    let lab = if s.program().is_some() && !is_algorithm {
+    let is_algorithm = s.document.is_gallery_algorithm();
+    let lab = if s.document.program().is_some() && !is_algorithm {
         program::LAB.spec()
     } else {
         s.lab().spec()
@@ -58,7 +58,7 @@ pub(crate) fn Header(
     let subject = html! {
         <>
             { lab_menu(lab.title, (!is_algorithm).then_some(lab.id), Html::default(), on_command) }
-            if s.program().is_some() && !is_narrow {
+            if s.document.program().is_some() && !is_narrow {
                 <button
                     class="quiet code-toggle"
                     aria-pressed={code_open.to_string()}
@@ -270,8 +270,8 @@ fn run_menu_items(s: &Session, on_command: &Callback<Command>) -> Html {
                 on_command,
             ) }
             <hr />
-            { history("Undo", "Ctrl+Z", s.undo_history.undo_label(), BranchCommand::Undo) }
-            { history("Redo", "Ctrl+Shift+Z", s.undo_history.redo_label(), BranchCommand::Redo) }
+            { history("Undo", "Ctrl+Z", s.document.undo_history.undo_label(), BranchCommand::Undo) }
+            { history("Redo", "Ctrl+Shift+Z", s.document.undo_history.redo_label(), BranchCommand::Redo) }
         </>
     }
 }

@@ -56,7 +56,7 @@ pub(crate) fn Panes(props: &PanesProps) -> Html {
     let content = |view: &ViewId| render_view(&s, model, view, on_command);
     let others = views.iter().filter(|(_, view)| *view != ViewId::System);
 
-    let names = system_pane.and_then(|_| s.compared_names());
+    let names = system_pane.and_then(|_| s.document.compared_names());
     let system = html! {
         <div class="systems">
             <div>
@@ -103,8 +103,10 @@ fn render_view(s: &Session, model: &Model, view: &ViewId, on_command: &Callback<
     match view {
         ViewId::Relation => html! { <RelationView model={model.clone()} {on_command} /> },
         ViewId::ClockTable => html! { <ClockTable model={model.clone()} {on_command} /> },
-        _ if s.comparison().is_some() => compared_view(model, title),
-        _ if is_variables(view) && s.program().is_some() => variables_view(model, on_command),
+        _ if s.document.comparison().is_some() => compared_view(model, title),
+        _ if is_variables(view) && s.document.program().is_some() => {
+            variables_view(model, on_command)
+        }
         // The key keeps a view from inheriting the previous one's scroll position.
         _ => {
             let model = model.clone();
@@ -132,11 +134,11 @@ fn render_pane(
     content: Html,
 ) -> Html {
     let s = model.get();
-    let title: &str = &view.title_among(s.panels());
-    let panel = view.panel(s.panels());
+    let title: &str = &view.title_among(s.document.panels());
+    let panel = view.panel(s.document.panels());
     let is_table = panel.is_some_and(|panel| !is_picture(panel)) || *view == ViewId::ClockTable;
     let owned_view = view.clone();
-    let table = move |s: &Session| match owned_view.panel(s.panels()) {
+    let table = move |s: &Session| match owned_view.panel(s.document.panels()) {
         Some(panel) => table_of(panel),
         None => clock_table(s),
     };
@@ -172,7 +174,7 @@ fn render_pane(
 /// A few words beside a view's title.
 fn pane_hint(s: &Session, view: &ViewId) -> &'static str {
     match view {
-        ViewId::Relation | ViewId::ClockTable if s.comparison().is_some() => {
+        ViewId::Relation | ViewId::ClockTable if s.document.comparison().is_some() => {
             "Only the first of the two runs"
         }
         ViewId::System => "Click a card, message or link",
@@ -238,11 +240,14 @@ fn view_picker(
     copy: Option<Html>,
     on_command: &Callback<Command>,
 ) -> Html {
-    let compared = s.comparison().map(|comparison| comparison.run.views());
+    let compared = s
+        .document
+        .comparison()
+        .map(|comparison| comparison.run.views());
     let choice = |other: &ViewId| {
-        let mut text = other.title_among(s.panels());
+        let mut text = other.title_among(s.document.panels());
         if let (ViewId::Own(title), Some(compared)) = (other, &compared)
-            && TableComparison::new(title, [s.panels(), compared]).has_differences()
+            && TableComparison::new(title, [s.document.panels(), compared]).has_differences()
         {
             text += " (differs)";
         }
@@ -276,7 +281,12 @@ fn view_picker(
             }
         </>
     };
-    pane_menu(&view.title_among(s.panels()), choices, copy, description)
+    pane_menu(
+        &view.title_among(s.document.panels()),
+        choices,
+        copy,
+        description,
+    )
 }
 
 /// `copy` has the formats of a view that is a table.

@@ -14,7 +14,7 @@ use lightcone_model::page::PageMode;
 use lightcone_model::page::command::{Command, LayoutCommand, RunDialog};
 use lightcone_model::page::panel_layout::{MainArea, PanelLayout};
 use lightcone_model::page::screen::{ScreenCommand, Section, Sheet, Tool, ViewId};
-use lightcone_model::session::{CompareTarget, DrawCommand, Session, SessionCommand, can_draw};
+use lightcone_model::session::{CompareTarget, DrawCommand, Session, ViewCommand, can_draw};
 use lightcone_spec::ClockLabels;
 use yew::prelude::*;
 
@@ -41,7 +41,7 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
     };
     let has_menus = has_part("toolbar");
     let is_embedded = props.mode.is_embedded();
-    let is_searching = has_menus && (props.is_search_open || s.search.is_some());
+    let is_searching = has_menus && (props.is_search_open || s.view.search.is_some());
     let has_clocks =
         s.lab().spec().clocks != ClockLabels::None || s.lab().spec().own_clock.is_some();
     let has_clock_menu = has_clocks && !platform::is_narrow_screen();
@@ -53,11 +53,11 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
             if !is_embedded {
                 <ScenarioPicker
                     lab={s.lab()}
-                    builtin_id={s.tree().builtin_id}
+                    builtin_id={s.document.tree().builtin_id}
                     {title}
                     {on_command}
                 />
-                if let Some(change) = s.undo_history.undoable_edit(s.tree()) {
+                if let Some(change) = s.document.undo_history.undoable_edit(s.document.tree()) {
                     <button
                         class="quiet more undo"
                         title={format!("Undo: {change} (Ctrl+Z)")}
@@ -97,14 +97,14 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
                 ) }
                 { tools_menu(&s, props, on_command) }
             }
-            if s.viewport.is_zoomed() && s.has_timeline() {
-                <button class="fit" onclick={send(on_command, SessionCommand::FollowCursor)}>
+            if s.view.viewport.is_zoomed() && s.has_timeline() {
+                <button class="fit" onclick={send(on_command, ViewCommand::FollowCursor)}>
                     { "Back to now" }
                 </button>
-            } else if s.viewport.is_zoomed() {
+            } else if s.view.viewport.is_zoomed() {
                 <button
                     class="fit"
-                    onclick={send(on_command, SessionCommand::Fit)}
+                    onclick={send(on_command, ViewCommand::Fit)}
                     title="Show the whole run, or as much as leaves room for its clocks (0)"
                 >
                     { "Fit" }
@@ -243,7 +243,7 @@ fn tools_menu(s: &Session, props: &Props, on_command: &Callback<Command>) -> Htm
             }
             { tools(&[Tool::Events, Tool::Metrics, Tool::History, Tool::MemoryTrace]) }
             { item(
-                if s.cut.is_some() {
+                if s.view.cut.is_some() {
                     "Remove the cut"
                 } else {
                     "Draw a cut"

@@ -7,7 +7,7 @@ use lightcone_diagram::{Axis, LINK_LAYER, Orientation};
 use lightcone_model::page::command::{Command, LayoutCommand};
 use lightcone_model::page::panel_layout::{MainArea, PanelLayout, PanelSlot};
 use lightcone_model::page::screen::ScreenCommand;
-use lightcone_model::session::{Session, SessionCommand, ViewCommand};
+use lightcone_model::session::{Session, ViewCommand};
 use lightcone_spec::ClockLabels;
 use lightcone_trace::NodeId;
 use yew::prelude::*;
@@ -26,8 +26,8 @@ fn clock_choices(s: &Session, on_command: &Callback<Command>) -> Html {
     let choice = |(labels, name): (ClockLabels, &str)| {
         menu_choice(
             name,
-            labels == s.detail.clock_labels(),
-            SessionCommand::SetClockLabels(labels),
+            labels == s.view.detail.clock_labels(),
+            ViewCommand::SetClockLabels(labels),
             on_command,
         )
     };
@@ -66,19 +66,20 @@ pub(super) fn view_menu(
     let on_detail = send(on_command, ViewCommand::ToggleRoutine);
     let on_overview = send(on_command, ViewCommand::ToggleOverview);
     // The link layer is hidden by default, so it does not count.
-    let is_hidden = |kind: &&&str| **kind != LINK_LAYER && s.detail.hidden_kinds().contains(kind);
+    let is_hidden =
+        |kind: &&&str| **kind != LINK_LAYER && s.view.detail.hidden_kinds().contains(kind);
     let hidden_count =
-        s.index().kinds().iter().filter(is_hidden).count() + s.lane_settings.collapsed().len();
+        s.index().kinds().iter().filter(is_hidden).count() + s.view.lane_settings.collapsed().len();
     let zoom = [
-        SessionCommand::ZoomAtCursor(1.25),
-        SessionCommand::ZoomAtCursor(0.8),
-        SessionCommand::Fit,
+        ViewCommand::ZoomAtCursor(1.25),
+        ViewCommand::ZoomAtCursor(0.8),
+        ViewCommand::Fit,
     ];
     let items = html! {
         <>
             { menu_item("Search…", "/", ScreenCommand::Search { open: true }, on_command) }
-            { checkbox("Overview", s.viewport.is_overview(), on_overview) }
-            { checkbox("Every event", !s.detail.is_summary(), on_detail) }
+            { checkbox("Overview", s.view.viewport.is_overview(), on_overview) }
+            { checkbox("Every event", !s.view.detail.is_summary(), on_detail) }
             if has_clocks {
                 <div class="row">
                     <span>{ "Clocks" }</span>
@@ -90,21 +91,21 @@ pub(super) fn view_menu(
             { choice_row(
                     "Axis",
                     &axes,
-                    s.viewport.axis(),
-                    on_command.reform(|axis| Command::Session(SessionCommand::SetAxis(axis))),
+                    s.view.viewport.axis(),
+                    on_command.reform(|axis| Command::View(ViewCommand::SetAxis(axis))),
                 ) }
             { choice_row(
                     "Time runs",
                     &orientations,
-                    s.lane_settings.orientation(),
+                    s.view.lane_settings.orientation(),
                     on_orientation,
                 ) }
-            { zoom_row(zoom.map(Command::Session), "Whole run", on_command) }
-            if s.viewport.is_zoomed() {
+            { zoom_row(zoom.map(Command::View), "Whole run", on_command) }
+            if s.view.viewport.is_zoomed() {
                 { menu_item(
                     "Follow the current time",
                     "f",
-                    SessionCommand::FollowCursor,
+                    ViewCommand::FollowCursor,
                     on_command,
                 ) }
             }
@@ -156,16 +157,20 @@ pub(crate) fn zoom_row(
 /// The check boxes for kinds of messages and for lanes.
 fn filters(s: &Session, on_command: &Callback<Command>) -> Html {
     let kind = |&kind: &&'static str| {
-        let onchange = send(on_command, SessionCommand::ToggleMessageKind(kind));
+        let onchange = send(on_command, ViewCommand::ToggleMessageKind(kind));
         checkbox(
             &capitalised(kind),
-            !s.detail.hidden_kinds().contains(&kind),
+            !s.view.detail.hidden_kinds().contains(&kind),
             onchange,
         )
     };
     let lane = |(node, name): (NodeId, &String)| {
         let onchange = send(on_command, ViewCommand::ToggleLane(node));
-        checkbox(name, !s.lane_settings.collapsed().contains(&node), onchange)
+        checkbox(
+            name,
+            !s.view.lane_settings.collapsed().contains(&node),
+            onchange,
+        )
     };
     html! {
         <>

@@ -152,7 +152,7 @@ fn render_message(
 ) -> Html {
     let message = held.message;
     let route = message_route(s.run(), held.message.id);
-    let [from, to] = [message.from, message.to].map(|node| s.process_name(node));
+    let [from, to] = [message.from, message.to].map(|node| s.document.process_name(node));
     let title = held
         .obstacle
         .clone()

@@ -20,7 +20,7 @@ pub(crate) fn NameForm(props: &Props) -> Html {
     let target = props.target;
     let s = props.model.get();
     let name = match target {
-        NameTarget::Process(node) => s.process_name(node).to_string(),
+        NameTarget::Process(node) => s.document.process_name(node).to_string(),
         NameTarget::Event(id) => s.run().event_name(id).unwrap_or_default().into(),
     };
     use_effect_with((name, field.clone()), |(name, field)| {

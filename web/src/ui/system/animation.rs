@@ -68,14 +68,14 @@ impl SystemAnimation {
             picture.cards.is_empty() || platform::matches_media("(prefers-reduced-motion: reduce)");
         self.0.position.set((!is_static).then(|| self.cursor(s)));
         self.0.picture.replace(Rc::clone(picture));
-        self.update_positions(s.playback.view_us());
+        self.update_positions(s.player.playback.view_us());
     }
 
     pub(crate) fn on_animation_frame(&self, s: &Session) {
         match self.0.position.get() {
             None => {}
             Some(position) if position == self.cursor(s) => {
-                self.update_positions(s.playback.view_us());
+                self.update_positions(s.player.playback.view_us());
             }
             Some(_) => self.0.on_outdated.borrow().emit(()),
         }

@@ -33,11 +33,11 @@ fn option_for_process(s: &Session, verb: &str, node: NodeId, action: Action) -> 
         .drawn_band(node, s.run().position())
         .filter(|(_, hue)| *hue != Hue::Grey);
     let note = match band {
-        Some((words, _)) if s.process_status(node.into()) == Status::Up => words,
+        Some((words, _)) if s.document.process_status(node.into()) == Status::Up => words,
         _ => "",
     };
     FaultOption {
-        label: format!("{verb} {}", s.process_name(node)),
+        label: format!("{verb} {}", s.document.process_name(node)),
         note: note.into(),
         command: Command::Action(action),
     }
@@ -70,7 +70,7 @@ fn options_for(
     action: fn(NodeId) -> Action,
 ) -> Vec<FaultOption> {
     nodes(s)
-        .filter(|&node| statuses.contains(&s.process_status(node.into())))
+        .filter(|&node| statuses.contains(&s.document.process_status(node.into())))
         .map(|node| option_for_process(s, verb, node, action(node)))
         .collect()
 }
@@ -107,8 +107,8 @@ pub fn link_options(s: &Session, a: NodeId, b: NodeId) -> Vec<FaultOption> {
             .map(|&(from, to)| Action::Link { from, to, change });
         let name = format!(
             "{verb} the link between {} and {}",
-            s.process_name(a),
-            s.process_name(b)
+            s.document.process_name(a),
+            s.document.process_name(b)
         );
         FaultOption {
             label,
@@ -158,8 +158,8 @@ pub fn link_options(s: &Session, a: NodeId, b: NodeId) -> Vec<FaultOption> {
         for (from, to) in both {
             let label = format!(
                 "Cut only from {} to {}",
-                s.process_name(from),
-                s.process_name(to)
+                s.document.process_name(from),
+                s.document.process_name(to)
             );
             options.push(option(label, "cut one direction of", &[(from, to)], cut));
         }
@@ -202,7 +202,7 @@ fn minority(s: &Session) -> Option<Vec<NodeId>> {
             .drawn_band(*node, s.run().position())
             .is_some_and(|(_, hue)| hue == Hue::Green)
     };
-    let runs = |node: &NodeId| s.process_status((*node).into()) == Status::Up;
+    let runs = |node: &NodeId| s.document.process_status((*node).into()) == Status::Up;
     sort_by_key(&mut peers, |node| (runs(node), !leads(node)));
     let size = peers.len().saturating_sub(1) / 2;
     if size == 0 {
@@ -245,9 +245,9 @@ pub fn partition_options(s: &Session) -> Vec<FaultOption> {
         label: label.into(),
         note: side
             .iter()
-            .map(|&node| match s.process_status(node.into()) {
-                Status::Up => s.process_name(node).to_string(),
-                status => format!("{} ({})", s.process_name(node), status.name()),
+            .map(|&node| match s.document.process_status(node.into()) {
+                Status::Up => s.document.process_name(node).to_string(),
+                status => format!("{} ({})", s.document.process_name(node), status.name()),
             })
             .collect::<Vec<_>>()
             .join(", "),
@@ -275,13 +275,13 @@ pub fn partition_options(s: &Session) -> Vec<FaultOption> {
 pub fn timeout_options(s: &Session) -> Vec<FaultOption> {
     let mut options = Vec::new();
     for node in nodes(s) {
-        if s.process_status(node.into()) != Status::Up {
+        if s.document.process_status(node.into()) != Status::Up {
             continue;
         }
         for (_, timer) in s.run().running_timers(node) {
             let timer_name = s.run().timer_name(timer);
             options.push(FaultOption {
-                label: format!("{}: {timer_name} timer", s.process_name(node)),
+                label: format!("{}: {timer_name} timer", s.document.process_name(node)),
                 ..option_for_process(s, "", node, Action::Timeout { node, timer })
             });
         }

@@ -33,7 +33,7 @@ fn lane_requests(s: &Session, node: NodeId) -> Vec<LaneRequest> {
 }
 
 pub fn lane_actions(s: &Session, node: NodeId) -> Vec<LaneAction> {
-    let name = s.process_name(node);
+    let name = s.document.process_name(node);
     let fault = |label: &str, action: Action| LaneAction {
         label: label.into(),
         description: format!("{label} {name}"),
@@ -44,7 +44,7 @@ pub fn lane_actions(s: &Session, node: NodeId) -> Vec<LaneAction> {
         description: format!("{} at {name}", request.label),
         command: Command::LaneRequest(node, request),
     };
-    match s.process_status(node.into()) {
+    match s.document.process_status(node.into()) {
         Status::Crashed => vec![fault("Restart", Action::Restart(node))],
         Status::Paused => vec![fault("Resume", Action::Resume(node))],
         Status::Up => {

@@ -238,18 +238,18 @@ mod tests {
             TableComparison::new(
                 "Caches",
                 [
-                    s.panels(),
-                    &s.comparison().expect("a comparison").run.views(),
+                    s.document.panels(),
+                    &s.document.comparison().expect("a comparison").run.views(),
                 ],
             )
         };
         assert_eq!(
-            s.compared_names(),
+            s.document.compared_names(),
             Some(["Protocol: MESI".into(), "Protocol: MOESI".into()])
         );
         assert!(!tables(&s).has_differences());
         s.apply_action(empty.read_line("C2 read A").expect("a request"));
-        s.seek_time(100_000.0);
+        s.viewer().seek_time(100_000.0);
         s.sync_compared_cursor();
         assert_eq!(tables(&s).cell_texts(0, 0), ["S · 1", "O · 1"]);
         assert_eq!(tables(&s).cell_texts(1, 0), ["S · 1", "S · 1"]);

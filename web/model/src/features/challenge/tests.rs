@@ -2,8 +2,7 @@
 
 use super::*;
 use crate::page::jobs::JobRunner;
-use lightcone_labs as labs;
-use lightcone_labs::{BUILT_IN, LABS};
+use lightcone_labs::{self as labs, BUILT_IN, LABS};
 use lightcone_trace::ActionTime;
 
 fn session_from_effect(effect: ChallengeEffect) -> Session {
@@ -68,7 +67,7 @@ fn a_reverse_challenge_is_solved_if_the_run_fails_without_the_rule() {
     session.apply_action(action(
         "\"send\",\"args\":{\"to\":\"P2\",\"message\":\"a\"}",
     ));
-    session.seek_time(1e6);
+    session.viewer().seek_time(1e6);
     let ChallengeEffect::OpenFailingRun(failing_run) =
         challenge.handle(ChallengeCommand::ReplayWithoutRule, &session)
     else {
@@ -127,7 +126,7 @@ fn a_challenge_is_solved_by_the_users_actions_and_not_by_the_reference_solution(
     // The user repeats the computer's solution.
     for planned in reference.run().scenario().acts.clone() {
         if let ActionTime::At(us) = planned.when {
-            session.seek_time(us as f64);
+            session.viewer().seek_time(us as f64);
         }
         session.apply_action(planned.act);
     }

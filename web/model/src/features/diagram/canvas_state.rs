@@ -1,7 +1,7 @@
 //! The last painted scene and the pointer's state, shared by the canvas and its neighbours.
 
 use crate::page::command::Command;
-use crate::session::SessionCommand;
+use crate::session::ViewCommand;
 use lightcone_diagram::OverviewPlan;
 use lightcone_diagram::scene::{Point, Scene};
 use lightcone_trace::RecordId;
@@ -85,7 +85,7 @@ impl SceneRef {
     pub fn pan_command(&self, before: Point, at: Point) -> Command {
         let scene = self.painted.borrow();
         let along = |p: Point| scene.along(p).0;
-        Command::Session(SessionCommand::Pan(f64::from(
+        Command::View(ViewCommand::Pan(f64::from(
             (along(before) - along(at)) / scene.plot_span().1,
         )))
     }

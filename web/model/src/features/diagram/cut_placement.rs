@@ -10,7 +10,7 @@ const LANE_HIT_DISTANCE_PX: f32 = 8.0;
 
 /// Toggles the cut. A new one goes to the pointer, else the visible cursor, else the middle.
 pub(crate) fn toggle_cut_command(s: &Session, scene: &SceneRef) -> ViewCommand {
-    if s.cut.is_some() {
+    if s.view.cut.is_some() {
         return ViewCommand::RemoveCut;
     }
     let pointer = scene.pointer_position();
@@ -37,7 +37,8 @@ pub(crate) fn toggle_cut_command(s: &Session, scene: &SceneRef) -> ViewCommand {
 /// The axis position of a point.
 fn axis_units_at(s: &Session, scene: &Scene, p: Point) -> f64 {
     let (start, length) = scene.plot_span();
-    s.viewport
+    s.view
+        .viewport
         .units_at_fraction(f64::from((scene.along(p).0 - start) / length))
 }
 

@@ -55,7 +55,7 @@ pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
         ExerciseCommand::Select(exercise_id) => page.documents.exercise_id = Some(exercise_id),
         ExerciseCommand::Close => page.documents.exercise_id = None,
         ExerciseCommand::ClassSheets { open } => {
-            page.store.change(|s| s.playback.pause());
+            page.store.change(|s| s.player.playback.pause());
             page.documents.sheets_open = open;
             page.documents.exercise_id = None;
         }
@@ -93,7 +93,7 @@ pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
 }
 
 pub(crate) fn show_report_dialog(page: &mut Page, open: bool) {
-    page.store.change(|s| s.playback.pause());
+    page.store.change(|s| s.player.playback.pause());
     page.export.dialog_options = None;
     page.documents.report_open = open;
 }
@@ -135,7 +135,7 @@ pub(crate) fn open_linked_exercise(page: &mut Page) {
 
 /// A link to an exercise. It contains the run unless that is random.
 fn exercise_link(page: &Page, exercise_id: ExerciseId) -> String {
-    let scenario = page.store.read().scenario();
+    let scenario = page.store.read().document.scenario();
     let base = page.platform.base_url();
     let lab = scenario.lab.spec().id;
     if !exercise_id.uses_open_run && scenario.lab.spec().program.is_none() {

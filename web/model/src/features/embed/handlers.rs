@@ -93,9 +93,9 @@ fn seek_to_query_time(page: &mut Page) {
     match parse_millis_as_us(&text) {
         Ok(at_us) => {
             page.store.change(|s| {
-                let was_live = s.playback.is_live();
-                s.playback.pause();
-                s.start_long_seek(at_us as f64);
+                let was_live = s.player.playback.is_live();
+                s.player.playback.pause();
+                s.viewer().start_long_seek(at_us as f64);
                 if was_live {
                     s.resume_live();
                 }

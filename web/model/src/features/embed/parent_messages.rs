@@ -22,7 +22,7 @@ impl ParentNotifier {
     /// new violations.
     pub(crate) fn take_messages(&mut self, s: &Session) -> Vec<String> {
         let mut messages = Vec::new();
-        let run = Some(s.scenario_cache_key());
+        let run = Some(s.document.scenario_cache_key());
         if self.scenario_key != run {
             // An action also changes the scenario.
             let is_new_run = self.scenario_key.map(|key| key.run_generation)
@@ -33,8 +33,8 @@ impl ParentNotifier {
             }
             self.scenario_key = run;
         }
-        let at_us = s.playback.now_us();
-        let playing = s.playback.is_playing();
+        let at_us = s.player.playback.now_us();
+        let playing = s.player.playback.is_playing();
         let position = s.run().position();
         if (at_us, playing) != (self.at_us, self.playing) || messages.len() == 1 {
             messages.push(time_message(s, at_us));
@@ -88,7 +88,7 @@ fn time_message(s: &Session, at_us: u64) -> String {
     let mut o = new_message("time");
     o.raw("at_ms", &millis_text(at_us))
         .raw("end_ms", &millis_text(s.end_us() as u64))
-        .bool("playing", s.playback.is_playing());
+        .bool("playing", s.player.playback.is_playing());
     o.end()
 }
 
@@ -132,14 +132,14 @@ mod tests {
     #[test]
     fn the_run_is_announced_once_and_then_only_changes_are_sent() {
         let mut s = default_session();
-        s.playback.pause();
+        s.player.playback.pause();
         let mut notifier = ParentNotifier::default();
         assert_eq!(
             message_kinds(&notifier.take_messages(&s))[..2],
             ["ready", "time"]
         );
         assert!(notifier.take_messages(&s).is_empty(), "nothing has changed");
-        s.seek_time(60_000.0);
+        s.viewer().seek_time(60_000.0);
         assert_eq!(
             message_kinds(&notifier.take_messages(&s)),
             ["time", "event"]
@@ -160,7 +160,7 @@ mod tests {
             .filter_map(|number| try_variant(&scenario, number))
             .find(|found| !found.liveness);
         let mut s = Session::new(BUILT_IN, found.expect("a broken lab is caught").scenario);
-        s.playback.pause();
+        s.player.playback.pause();
         let mut notifier = ParentNotifier::default();
         let count = |messages: Vec<String>| {
             message_kinds(&messages)
@@ -170,12 +170,12 @@ mod tests {
         };
         assert_eq!(count(notifier.take_messages(&s)), 0);
         let end_us = s.end_us();
-        s.seek_time(end_us);
+        s.viewer().seek_time(end_us);
         let first = count(notifier.take_messages(&s));
         assert!(first > 0);
-        s.seek_time(0.0);
+        s.viewer().seek_time(0.0);
         assert_eq!(count(notifier.take_messages(&s)), 0);
-        s.seek_time(end_us);
+        s.viewer().seek_time(end_us);
         assert_eq!(count(notifier.take_messages(&s)), first);
     }
 }

@@ -12,7 +12,7 @@ const HEIGHT_PX: u32 = 480;
 /// `base_url` is the page's URL without query and fragment.
 pub fn embed_html(s: &Session, base_url: &str, kind: EmbedKind) -> String {
     let link = short_link(s, Channel::Readers).unwrap_or_default();
-    let at_ms = millis_text(s.playback.now_us());
+    let at_ms = millis_text(s.player.playback.now_us());
     let title = escape(&s.title());
     match kind {
         EmbedKind::Iframe => {
@@ -27,7 +27,7 @@ pub fn embed_html(s: &Session, base_url: &str, kind: EmbedKind) -> String {
         EmbedKind::CustomElement => {
             let folder = escape(base_url.rsplit_once('/').map_or("", |(folder, _)| folder));
             let lab = s.lab().spec().id;
-            let builtin = s.tree().builtin_id;
+            let builtin = s.document.tree().builtin_id;
             let source_attributes =
                 match builtin.filter(|id| link == format!("lab={lab}&scenario={id}")) {
                     Some(id) => format!("lab=\"{lab}\" scenario=\"{id}\""),
@@ -52,10 +52,10 @@ mod tests {
     #[test]
     fn an_unchanged_scenario_is_embedded_by_name_and_a_changed_one_in_full() {
         let mut s = default_session();
-        s.playback.pause();
-        s.seek_time(60_000.0);
+        s.player.playback.pause();
+        s.viewer().seek_time(60_000.0);
         let lab = s.lab().spec().id;
-        let id = s.tree().builtin_id.expect("a built-in scenario");
+        let id = s.document.tree().builtin_id.expect("a built-in scenario");
         let element = embed_html(&s, BASE, EmbedKind::CustomElement);
         assert!(element.starts_with(
             "<script src=\"https://example.org/lightcone/lightcone-run.js\"></script>\n"

@@ -52,7 +52,7 @@ pub(crate) fn handle(page: &mut Page, command: ExploreCommand) {
         ExploreEffect::HighlightStep(failing_run, step) => {
             go_to_failing_run(page, &failing_run);
             page.store
-                .change(|s| s.highlight_violation_step(failing_run.steps[step].clone()));
+                .view(|s| s.highlight_violation_step(failing_run.steps[step].clone()));
         }
         ExploreEffect::Compare(failing_run) => {
             go_to_failing_run(page, &failing_run);
@@ -66,7 +66,7 @@ pub(crate) fn handle(page: &mut Page, command: ExploreCommand) {
 }
 
 fn start_search(page: &mut Page, job: &Job) {
-    page.store.change(|s| s.playback.pause());
+    page.store.change(|s| s.player.playback.pause());
     page.notices.dismiss();
     page.explore.worker = WorkerRole::Search.spawn(page, job);
     if page.explore.worker.is_none() {
@@ -99,14 +99,13 @@ fn go_to_failing_run(page: &mut Page, failing_run: &FailingRunSummary) {
             ..scenario
         }
     };
-    let current = normalize(page.store.read().scenario());
+    let current = normalize(page.store.read().document.scenario());
     if page
         .labs()
         .parse(&failing_run.scenario)
         .is_ok_and(|found| normalize(found) == current)
     {
-        page.store
-            .change(|s| s.present_violation(failing_run.record));
+        page.store.view(|s| s.present_violation(failing_run.record));
     } else {
         open_failing_run(page, failing_run);
     }
@@ -120,12 +119,12 @@ pub(crate) fn open_failing_run(page: &mut Page, failing_run: &FailingRunSummary)
             let mut session = Session::new(page.labs(), scenario);
             session.go_to_violation(failing_run.settle);
             if !failing_run.steps.is_empty() {
-                session.present_violation(failing_run.record);
+                session.viewer().present_violation(failing_run.record);
             }
             if failing_run.settle {
                 // Settling takes seconds, next to which every arrow would be vertical.
-                session.set_axis(Axis::Story);
-                session.fit();
+                session.viewer().set_axis(Axis::Story);
+                session.viewer().fit();
             }
             page.open_in_new_history_entry(session, "open a failing run".into());
             page.open_tool(Some(Tool::Explore));

@@ -30,8 +30,8 @@ fn at_end<T>(s: &Session, use_source: impl FnOnce(ViewSource<'_>) -> T) -> T {
     use_source(ViewSource::new(
         run,
         index,
-        s.detail.clock_labels(),
-        s.selection.selected(),
+        s.view.detail.clock_labels(),
+        s.view.selection.selected(),
     ))
 }
 
@@ -81,6 +81,6 @@ pub fn lay_out_view(
 
 /// The slides at the level of detail on screen.
 pub fn lay_out_deck(s: &Session, name: &ViewName) -> Result<Vec<Slide>, String> {
-    let detail = s.detail.is_summary().then(|| s.effective_detail());
+    let detail = s.view.detail.is_summary().then(|| s.effective_detail());
     at_end(s, |source| lay_out_slides(source, &name.view, detail)).map_err(as_sentence)
 }

@@ -125,7 +125,7 @@ pub(crate) fn handle(page: &mut Page, command: ExportCommand) {
 }
 
 fn open_dialog(page: &mut Page, file: Option<ImportedFile>) {
-    page.store.change(|s| s.playback.pause());
+    page.store.change(|s| s.player.playback.pause());
     let s = page.store.read();
     let mut options = page
         .export
@@ -133,7 +133,8 @@ fn open_dialog(page: &mut Page, file: Option<ImportedFile>) {
         .unwrap_or_else(ExportOptions::figure);
     options.range_us = [0.0, 1.0]
         .map(|edge| {
-            s.viewport
+            s.view
+                .viewport
                 .time_at_fraction(s.run(), s.index(), edge)
                 .clamp(0.0, s.end_us()) as u64
         })
@@ -157,11 +158,11 @@ pub(crate) fn quick_export(page: &mut Page, format: QuickExport) {
     match format {
         QuickExport::Scenario => {
             page.platform.download_text(
-                &s.scenario().to_editable_json(),
+                &s.document.scenario().to_editable_json(),
                 &format!("{name}.lightcone.json"),
                 "application/json",
             );
-            if let Some(content) = copy_notice(&s.scenario()) {
+            if let Some(content) = copy_notice(&s.document.scenario()) {
                 page.notices.info(format!("Saved the file. {content}"));
             }
         }
@@ -204,7 +205,7 @@ fn save_records(page: &mut Page, options: &ExportOptions) {
         let s = page.store.read();
         (
             select_records(&s, options),
-            s.scenario(),
+            s.document.scenario(),
             s.run().trace().len(),
         )
     };
@@ -282,7 +283,8 @@ fn copy_embed_code(page: &mut Page, snippet: EmbedKind) {
 
 /// The scenario's id. All labs call their introduction the same, so that gets the lab's id.
 fn file_stem(s: &Session) -> &'static str {
-    s.builtin()
+    s.document
+        .builtin()
         .filter(|builtin| !builtin.is_introduction())
         .map_or(s.lab().spec().id, |builtin| builtin.id)
 }

@@ -10,13 +10,13 @@ use lightcone_trace::causality::{is_event, relation};
 
 /// Whether the user has selected an event or drawn a cut.
 pub fn has_marks(s: &Session) -> bool {
-    s.cut.is_some() || !selected_events(s).is_empty()
+    s.view.cut.is_some() || !selected_events(s).is_empty()
 }
 
 /// The selected records that have a clock.
 fn selected_events(s: &Session) -> Vec<RecordId> {
     let trace = s.run().trace();
-    let selected = s.selection.selected().into_iter().flatten();
+    let selected = s.view.selection.selected().into_iter().flatten();
     selected
         .filter(|&id| id < trace.len() && is_event(trace.record(id)))
         .collect()
@@ -56,7 +56,7 @@ pub(super) fn with_marks(
     if index.filter().is_some() {
         view.cut = None;
     }
-    if let (Some(cut), Some(_)) = (&s.cut, &view.cut) {
+    if let (Some(cut), Some(_)) = (&s.view.cut, &view.cut) {
         let mut verdict = cut.describe(run);
         verdict[..1].make_ascii_lowercase();
         view.remarks.push(format!("The cut is {verdict}"));

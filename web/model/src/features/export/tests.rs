@@ -8,9 +8,9 @@ const SCREEN_SIZE: (f32, f32) = (900.0, 300.0);
 
 fn finished_session() -> Session {
     let mut s = default_session();
-    s.playback.pause();
+    s.player.playback.pause();
     let end_us = s.end_us();
-    s.seek_time(end_us);
+    s.viewer().seek_time(end_us);
     s
 }
 
@@ -62,7 +62,8 @@ fn a_picture_of_the_past_has_every_message_where_the_screen_has_it() {
         .ids_of(RecordKind::Send)
         .next()
         .expect("one");
-    s.seek_time(s.run().trace().record(send).at_us as f64 + 5_000.0);
+    let at_us = s.run().trace().record(send).at_us as f64 + 5_000.0;
+    s.viewer().seek_time(at_us);
     let screen = lay_out(
         s.run(),
         s.index(),
@@ -87,7 +88,7 @@ fn a_picture_of_the_past_has_every_message_where_the_screen_has_it() {
     };
     let whole_scene = lay_out_picture(&s, &whole, SCREEN_SIZE, None).figure.scene;
     assert!(whole_scene.arrows.iter().all(|arrow| !arrow.in_flight));
-    s.seek_time(s.end_us());
+    s.viewer().seek_end();
     assert_eq!(
         whole_scene,
         lay_out_picture(&s, &whole, SCREEN_SIZE, None).figure.scene
@@ -148,7 +149,7 @@ fn the_causal_past_of_the_selection_is_the_same_in_a_picture_and_in_text() {
         .rev()
         .find(|&id| s.run().trace().record(id).kind == RecordKind::Receive)
         .expect("the run has a receive event");
-    s.selection.set_selected([Some(receive), None]);
+    s.view.selection.set_selected([Some(receive), None]);
     let past = ExportOptions {
         range: ExportRange::CausalPast,
         ..default_options()
@@ -177,7 +178,7 @@ fn a_caption_has_the_link_and_keeps_the_height_of_a_slide() {
     assert!(link.ends_with(&format!(
         "#lab={}&scenario={}",
         s.lab().spec().id,
-        s.tree().builtin_id.expect("built in")
+        s.document.tree().builtin_id.expect("built in")
     )));
     let slide = ExportOptions {
         size: Some(FigurePreset::Slide),

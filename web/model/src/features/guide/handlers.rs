@@ -92,17 +92,17 @@ pub(crate) fn check_progress(page: &mut Page) {
     let Page { guide, store, .. } = page;
     if guide
         .animation_goal
-        .is_some_and(|goal| store.read().playback.view_us() >= goal.at_us as f64)
+        .is_some_and(|goal| store.read().player.playback.view_us() >= goal.at_us as f64)
     {
         guide.skip_animation(store);
-    } else if !store.read().playback.is_playing() {
+    } else if !store.read().player.playback.is_playing() {
         guide.animation_goal = None;
     }
     let is_due = with_player(page, |player, s| {
         player.check_progress(s);
         let saved = &page.guide.saved.as_ref()?.results;
         // The end of a live attempt moves in every frame, so that waits for the address's timer.
-        Some(if s.playback.is_live() {
+        Some(if s.player.playback.is_live() {
             saved.submission != player.results.submission
         } else {
             *saved != player.results
@@ -270,9 +270,9 @@ pub(crate) fn with_player_and_session_mut<T>(
 /// Opens a scenario as part of the guide's undo step.
 fn open_for_guide(page: &mut Page, scenario: lightcone_scenario::Scenario) {
     // The flag carries over to the new session.
-    page.store.change(|s| s.set_guide_acting(true));
+    page.store.change(|s| s.document.set_guide_acting(true));
     page.replace_session(Session::new(page.labs(), scenario), String::new());
-    page.store.change(|s| s.set_guide_acting(false));
+    page.store.change(|s| s.document.set_guide_acting(false));
 }
 
 /// Opens the step's lab unless it is open already.
@@ -337,7 +337,7 @@ pub(crate) fn leave(page: &mut Page) {
     page.guide.player = None;
     page.guide.is_loading = false;
     page.guide.animation_goal = None;
-    page.store.change(|s| s.leave_guide_step());
+    page.store.view(|s| s.leave_guide_step());
 }
 
 pub(crate) fn show_solution(page: &mut Page) -> Result<(), String> {
@@ -355,7 +355,7 @@ fn select_mentioned_event(page: &mut Page, event_ref: &str) -> Result<(), String
     let id = EventRef::parse(event_ref)?.require(&simulate_to_end(page.store.read().run()))?;
     if id < page.store.read().run().trace().len() {
         page.store
-            .change(|s| s.selection.set_selected([Some(id), None]));
+            .change(|s| s.view.selection.set_selected([Some(id), None]));
     }
     Ok(())
 }

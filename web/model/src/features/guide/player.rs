@@ -52,17 +52,17 @@ impl PlaybackTarget {
 
     /// Jumps to the goal.
     pub(crate) fn jump(self, session: &mut Session) {
-        session.playback.pause();
-        session.seek_time(self.at_us as f64);
+        session.player.playback.pause();
+        session.viewer().seek_time(self.at_us as f64);
         if let Some(position) = self
             .position
             .filter(|&position| position != session.run().position())
         {
-            session.seek_event(position.saturating_sub(1));
-            session.approach_during_question(self.at_us);
+            session.viewer().seek_event(position.saturating_sub(1));
+            session.viewer().approach_during_question(self.at_us);
         }
         if self.select[0].is_some() {
-            session.selection.set_selected(self.select);
+            session.view.selection.set_selected(self.select);
         }
     }
 
@@ -72,11 +72,11 @@ impl PlaybackTarget {
         session: &mut Session,
         animate: bool,
     ) -> Option<PlaybackTarget> {
-        if !animate || session.playback.view_us() >= self.at_us as f64 {
+        if !animate || session.player.playback.view_us() >= self.at_us as f64 {
             self.jump(session);
             return None;
         }
-        session.play_and_follow();
+        session.viewer().play_and_follow();
         Some(self)
     }
 }
@@ -179,7 +179,7 @@ impl GuidePlayer {
     /// The views that the step's commands, or the link that the reader has followed, name.
     pub fn named_views(&self, s: &Session) -> Vec<ViewId> {
         let titles = self.lab_panels.iter();
-        titles.map(|title| s.view_titled(title)).collect()
+        titles.map(|title| s.document.view_titled(title)).collect()
     }
 
     /// The lab of the last scenario loaded up to `step`.
@@ -258,8 +258,8 @@ impl GuidePlayer {
         } else {
             last_load_step
         };
-        session.leave_guide_step();
-        session.selection.set_selected([None, None]);
+        session.viewer().leave_guide_step();
+        session.view.selection.set_selected([None, None]);
         if self.expected_scenario.is_some() && step == self.current_step + 1 {
             self.mark_read();
         }
@@ -282,15 +282,15 @@ impl GuidePlayer {
             }
         }
         if step == 0 || first < step || !continues_playback {
-            session.viewport.follow_cursor();
+            session.view.viewport.follow_cursor();
         }
         simulate_to_event(
             session,
-            session.selection.highlighted().iter().copied().max(),
+            session.view.selection.highlighted().iter().copied().max(),
         );
         self.prepare_question(session)?;
         if let Some(start) = self.step_start
-            && session.question.open().is_some()
+            && session.view.question.open().is_some()
         {
             start.jump(session);
         }
@@ -324,20 +324,23 @@ impl GuidePlayer {
         self.resume_program(session);
         if !self.has_deviated(session) {
             session
+                .view
                 .selection
-                .set_highlighted(scratch.selection.highlighted().to_vec());
+                .set_highlighted(scratch.view.selection.highlighted().to_vec());
             simulate_to_event(
                 session,
-                session.selection.highlighted().iter().copied().max(),
+                session.view.selection.highlighted().iter().copied().max(),
             );
-            session.set_question(scratch.question.open().cloned());
+            session
+                .viewer()
+                .set_question(scratch.view.question.open().cloned());
             // A link may have only the time, which the answer shares with the question.
-            if scratch.question.open().is_some()
-                && session.playback.view_us() == scratch.playback.view_us()
+            if scratch.view.question.open().is_some()
+                && session.player.playback.view_us() == scratch.player.playback.view_us()
             {
                 let position = Some(scratch.run().position());
                 PlaybackTarget {
-                    at_us: scratch.playback.now_us(),
+                    at_us: scratch.player.playback.now_us(),
                     position,
                     select: [None; 2],
                 }
@@ -389,7 +392,7 @@ impl GuidePlayer {
                     .read_line(line)
                     .map_err(|e| e.to_string())?;
                 s.apply_action(action);
-                s.playback.pause();
+                s.player.playback.pause();
                 return Ok(None);
             }
             StepCommand::Seek(seek_target) => {
@@ -411,17 +414,17 @@ impl GuidePlayer {
                 return PlaybackTarget::from_seek_target(seek_target, &simulate_to_end(s.run()))
                     .map(Some);
             }
-            StepCommand::Labels(labels) => s.detail.set_clock_labels(*labels),
-            StepCommand::Axis(axis) => s.set_axis(*axis),
+            StepCommand::Labels(labels) => s.view.detail.set_clock_labels(*labels),
+            StepCommand::Axis(axis) => s.viewer().set_axis(*axis),
             StepCommand::Hide(name, hide) => {
                 let kinds = s.index().kinds();
                 if let Some(&kind) = kinds.iter().find(|kind| **kind == name.as_str())
-                    && s.detail.hidden_kinds().contains(&kind) != *hide
+                    && s.view.detail.hidden_kinds().contains(&kind) != *hide
                 {
-                    s.detail.toggle_hidden(kind);
+                    s.view.detail.toggle_hidden(kind);
                 }
             }
-            StepCommand::Fit => s.fit(),
+            StepCommand::Fit => s.viewer().fit(),
             // These commands apply only to their own step, so those of earlier steps are skipped.
             StepCommand::Ring(_)
             | StepCommand::Point(_)
@@ -436,7 +439,7 @@ impl GuidePlayer {
                     .iter()
                     .map(|e| e.require(&completed_run))
                     .collect::<Result<_, _>>()?;
-                s.selection.set_highlighted(ringed);
+                s.view.selection.set_highlighted(ringed);
             }
             StepCommand::Choose(a, b) => {
                 let completed_run = simulate_to_end(s.run());
@@ -445,7 +448,7 @@ impl GuidePlayer {
                     b.as_ref().map(|b| b.require(&completed_run)).transpose()?,
                 ];
                 simulate_to_event(s, selected[0].max(selected[1]));
-                s.selection.set_selected(selected);
+                s.view.selection.set_selected(selected);
             }
             StepCommand::Cut(events) => {
                 let cut = cut_after(events, &simulate_to_end(s.run()))?;
@@ -484,6 +487,7 @@ impl GuidePlayer {
         if !self.progress[self.current_step].status.is_resolved() {
             let trace = completed_run.trace();
             let circled = s
+                .view
                 .selection
                 .highlighted()
                 .iter()
@@ -495,7 +499,7 @@ impl GuidePlayer {
             };
             let points_at_explanation = self.highlighted_parts.contains(&"inspect")
                 || self.named_views(s).contains(&ViewId::Relation);
-            s.set_question(Some(OpenQuestion {
+            let open = OpenQuestion {
                 clocks_hidden_from: if question.query.is_clock() {
                     self.question_events.first().copied()
                 } else {
@@ -505,7 +509,8 @@ impl GuidePlayer {
                     || !points_at_explanation,
                 awaited: circled.clone().filter_map(arrival_of).collect(),
                 circled: circled.map(|id| (*id, *trace.record(*id))).collect(),
-            }));
+            };
+            s.viewer().set_question(Some(open));
         }
         Ok(())
     }
@@ -585,8 +590,8 @@ impl GuidePlayer {
 
     /// Shows what the question hid, and plays to the events in question.
     fn reveal_answer(&self, s: &mut Session, animate: bool) -> Option<PlaybackTarget> {
-        s.set_question(None);
-        simulate_to_event(s, s.selection.highlighted().iter().copied().max());
+        s.viewer().set_question(None);
+        simulate_to_event(s, s.view.selection.highlighted().iter().copied().max());
         let completed_run = simulate_to_end(s.run());
         let select = [
             self.question_events.first().copied(),
@@ -594,7 +599,7 @@ impl GuidePlayer {
         ];
         let last = self.question_events.iter().copied().max()?;
         if last < s.run().position() {
-            s.selection.set_selected(select);
+            s.view.selection.set_selected(select);
             return None;
         }
         PlaybackTarget {
@@ -717,10 +722,12 @@ impl GuidePlayer {
             return false;
         };
         let mut next = paused_session(s, scenario);
-        next.detail.set_clock_labels(s.detail.clock_labels());
-        next.seek_event(events.saturating_sub(1));
-        next.fit();
-        next.selection.set_selected(
+        next.view
+            .detail
+            .set_clock_labels(s.view.detail.clock_labels());
+        next.viewer().seek_event(events.saturating_sub(1));
+        next.viewer().fit();
+        next.view.selection.set_selected(
             marks
                 .selected
                 .map(|id| id.filter(|id| *id < next.run().trace().len())),
@@ -790,10 +797,11 @@ fn only_plays(check: &TaskCheck) -> bool {
 /// A session paused at the start of a scenario.
 fn paused_session(previous: &Session, scenario: Scenario) -> Session {
     let mut session = Session::new(previous.labs(), scenario);
-    session.playback.pause();
+    session.player.playback.pause();
     session
+        .view
         .lane_settings
-        .set_orientation(previous.lane_settings.orientation());
+        .set_orientation(previous.view.lane_settings.orientation());
     session
 }
 
@@ -802,7 +810,7 @@ fn simulate_to_event(s: &mut Session, event: Option<RecordId>) {
     if let Some(id) = event.filter(|&id| id >= s.run().trace().len()) {
         let completed_run = simulate_to_end(s.run());
         // A later action of the step may have shortened the run.
-        s.simulate_until(
+        s.viewer().simulate_until(
             completed_run
                 .trace()
                 .record(id.min(completed_run.trace().len() - 1))
@@ -812,9 +820,9 @@ fn simulate_to_event(s: &mut Session, event: Option<RecordId>) {
 }
 
 fn current_marks(s: &Session) -> DiagramSelection {
-    let handles = s.cut.iter().flat_map(|cut| cut.line().handles);
+    let handles = s.view.cut.iter().flat_map(|cut| cut.line().handles);
     DiagramSelection {
-        selected: s.selection.selected(),
+        selected: s.view.selection.selected(),
         cut: handles.map(|(_, bound)| bound).collect(),
     }
 }
@@ -825,7 +833,7 @@ fn draw_cut(s: &mut Session, cut: &[RecordId]) {
     let handle = |bound: RecordId| {
         (
             s.index()
-                .units(s.viewport.axis(), trace, bound.saturating_sub(1)),
+                .units(s.view.viewport.axis(), trace, bound.saturating_sub(1)),
             bound,
         )
     };
@@ -834,7 +842,8 @@ fn draw_cut(s: &mut Session, cut: &[RecordId]) {
             .iter()
             .map(|bound| handle(trace.len().min(*bound)))
             .collect();
-        s.handle_view_command(ViewCommand::PlaceCut(handles));
+        s.viewer()
+            .handle_view_command(ViewCommand::PlaceCut(handles));
     }
 }
 

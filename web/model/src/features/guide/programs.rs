@@ -57,7 +57,8 @@ impl GuidePlayer {
     /// The open program, if it belongs to the current step's programming task.
     pub(super) fn open_task_program(&self, s: &Session) -> Option<Program> {
         let task = self.step().programming_task()?;
-        s.program()
+        s.document
+            .program()
             .filter(|program| task.shares_tests_with(*program))
     }
 

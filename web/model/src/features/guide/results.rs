@@ -345,7 +345,7 @@ mod tests {
             player.check_progress(&s);
             assert!(!player.is_solved());
             player.show_solution(&mut s, false).expect("a solution");
-            s.seek_time(s.end_us());
+            s.viewer().seek_end();
             player.check_progress(&s);
         }
         let (mut player, mut s) = open_example(page, &player.results.to_text());

@@ -49,7 +49,7 @@ pub(crate) fn handle(page: &mut Page, command: HistoryCommand) {
     // Commands that need no new check return early.
     match command {
         HistoryCommand::CheckOpenRun => {
-            page.store.change(|s| s.simulate_ahead());
+            page.store.view(|s| s.simulate_ahead());
             let operations = {
                 let s = page.store.read();
                 ClientHistory::of(s.run(), s.run().trace().len())
@@ -152,8 +152,8 @@ fn select_operation(page: &mut Page, operation: Option<usize>) {
     let records = change(page, |checker| checker.select(operation));
     if let Some((call, reply)) = records {
         page.store.change(|s| {
-            s.seek_event(reply.unwrap_or(call));
-            s.selection.set_selected([Some(call), None]);
+            s.viewer().seek_event(reply.unwrap_or(call));
+            s.view.selection.set_selected([Some(call), None]);
         });
     }
 }

@@ -39,7 +39,7 @@ pub fn short_description(s: &Session, id: RecordId) -> String {
 pub fn lamport_cell(s: &Session, id: RecordId) -> Option<String> {
     if !has_lamport_column(s) {
         None
-    } else if s.question.are_clocks_hidden(id) {
+    } else if s.view.question.are_clocks_hidden(id) {
         Some("?".into())
     } else {
         Some(s.run().trace().record(id).lamport.to_string())
@@ -47,7 +47,7 @@ pub fn lamport_cell(s: &Session, id: RecordId) -> Option<String> {
 }
 
 pub fn has_lamport_column(s: &Session) -> bool {
-    s.detail.clock_labels() == ClockLabels::Both
+    s.view.detail.clock_labels() == ClockLabels::Both
 }
 
 pub fn clock_row(s: &Session, id: RecordId) -> ClockRow {
@@ -55,7 +55,7 @@ pub fn clock_row(s: &Session, id: RecordId) -> ClockRow {
         id,
         name: s.view_source().short_name(id).unwrap_or_default(),
         description: event_description(s, id),
-        clocks: (!s.question.are_clocks_hidden(id))
+        clocks: (!s.view.question.are_clocks_hidden(id))
             .then(|| s.view_source().clocks_before_and_after(id)),
     }
 }
@@ -91,8 +91,8 @@ pub fn clock_table(s: &Session) -> TextTable {
 /// The event that the views of clocks are at. While time passes, and in a run that has been live,
 /// that is the diagram's latest one. "Why?" stays with the step's first event for longer.
 pub fn latest_event(s: &Session) -> Option<RecordId> {
-    let follows_time = s.playback.is_playing() || s.has_been_live();
-    if follows_time && s.selection.inspected().is_none() {
+    let follows_time = s.player.playback.is_playing() || s.player.has_been_live();
+    if follows_time && s.view.selection.inspected().is_none() {
         let mut earlier = (0..s.run().position()).rev().take(SEARCHED_RECORDS_MAX);
         earlier.find(|id| s.view_source().has_clock_row(*id))
     } else {
@@ -103,7 +103,8 @@ pub fn latest_event(s: &Session) -> Option<RecordId> {
 /// The two selected events. Otherwise the latest event and an earlier one at another process,
 /// concurrent if possible.
 pub fn related_events(s: &Session) -> Option<(RecordId, RecordId, Relation)> {
-    s.selection
+    s.view
+        .selection
         .relation(s.run())
         .or_else(|| s.view_source().with_partner(latest_event(s)?))
 }

@@ -80,7 +80,7 @@ fn name_origin(run: &Run, id: RecordId) -> Option<String> {
 
 /// `None` if the record has no clock, or a guide hides it.
 pub fn event_facts(s: &Session, id: RecordId) -> Option<EventFacts> {
-    if s.question.are_clocks_hidden(id) || s.question.hides_explanations() {
+    if s.view.question.are_clocks_hidden(id) || s.view.question.hides_explanations() {
         return None;
     }
     let (run, index) = s.whole_run().unwrap_or((s.run(), s.index()));

@@ -36,8 +36,8 @@ impl SpeakerCue {
     }
 
     fn from_run(s: &Session) -> SpeakerCue {
-        let steps = s.story.steps();
-        let current = s.story.current_step(s.run());
+        let steps = s.view.story.steps();
+        let current = s.view.story.current_step(s.run());
         let notes = current.map(|index| {
             let event = &steps[index].event;
             // If the step has no notes, show the lab's explanation of its event instead.

@@ -36,7 +36,7 @@ pub fn card_font_min_px(page: &Page) -> f32 {
 
 pub(crate) fn views_below_diagram(page: &Page) -> Vec<ViewId> {
     // Two runs need the whole stage for their diagrams, or else for one view.
-    if page.store.read().comparison().is_some() {
+    if page.store.read().document.comparison().is_some() {
         return Vec::new();
     }
     let height_px = page.platform.window_height() / magnification(page);
@@ -64,8 +64,8 @@ impl Caption {
                 ..Caption::default()
             };
         }
-        let Some(index) = s.story.current_step(s.run()) else {
-            let hint = if s.has_been_live() {
+        let Some(index) = s.view.story.current_step(s.run()) else {
+            let hint = if s.player.has_been_live() {
                 LIVE_HINT
             } else {
                 TALK_HINT
@@ -73,7 +73,7 @@ impl Caption {
             return Caption {
                 number: None,
                 text: s.run().scenario().replacements().apply(&s.subtitle()),
-                remark: [s.story.problems(), &[hint.into()]].concat().join(" "),
+                remark: [s.view.story.problems(), &[hint.into()]].concat().join(" "),
             };
         };
 
@@ -82,9 +82,10 @@ impl Caption {
             text: s.step_text(index),
             remark: String::new(),
         };
-        let has_ended = s.playback.view_us() >= s.end_us() && !s.playback.is_playing();
+        let has_ended =
+            s.player.playback.view_us() >= s.end_us() && !s.player.playback.is_playing();
         if has_ended
-            && !s.has_been_live()
+            && !s.player.has_been_live()
             && let Some(last) = stops(page).slides.last()
         {
             caption.remark.clone_from(&last.remark);

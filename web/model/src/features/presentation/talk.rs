@@ -3,7 +3,7 @@
 use crate::features::guide::{GuideCommand, PlaybackTarget, SlideTarget, user_allows_animation};
 use crate::page::Page;
 use crate::page::command::{Command, Effect};
-use crate::session::{ScenarioCacheKey, Session, SessionCommand, completed_run};
+use crate::session::{PlayerCommand, ScenarioCacheKey, Session, completed_run};
 use lightcone_engine::story::Story;
 use lightcone_figures::ViewSource;
 use lightcone_figures::slides::{Stop, step_stops, stops_of};
@@ -27,7 +27,7 @@ pub(super) struct Stops {
 /// The stops of the open run.
 pub(super) fn stops(page: &Page) -> RefMut<'_, Stops> {
     let s = page.store.read();
-    let key = (s.scenario_cache_key(), s.run().scenario().until_us);
+    let key = (s.document.scenario_cache_key(), s.run().scenario().until_us);
     let mut stored = page.presentation.stops.borrow_mut();
     stored.take_if(|stops| stops.key != key);
     RefMut::map(stored, |stored| {
@@ -39,15 +39,15 @@ fn find_stops(s: &Session, key: (ScenarioCacheKey, u64)) -> Stops {
     let run = completed_run(s.run());
     let mut index = s.index().clone();
     index.update(&run);
-    let whole = ViewSource::new(&run, &index, s.detail.clock_labels(), [None; 2]);
+    let whole = ViewSource::new(&run, &index, s.view.detail.clock_labels(), [None; 2]);
     let story = Story::of(&run);
-    let mut slides = if s.has_been_live() {
+    let mut slides = if s.player.has_been_live() {
         step_stops(whole, &story)
     } else {
         stops_of(whole, &story)
     };
     // The run may end in a silence, after which it can keep running.
-    if !s.has_been_live()
+    if !s.player.has_been_live()
         && let Some(last) = slides.last_mut()
     {
         last.end_us = last.end_us.max(s.end_us() as u64);
@@ -102,17 +102,17 @@ pub(super) fn go_to_stop(page: &mut Page, target: SlideTarget) {
     // A paused live run has no next step until it gets the time for one.
     if target == SlideTarget::Next {
         page.store.change(|s| {
-            if s.has_been_live() && s.is_at_end() {
-                s.extend_past_consequences(s.playback.now_us());
+            if s.player.has_been_live() && s.is_at_end() {
+                s.extend_past_consequences(s.player.playback.now_us());
             }
         });
     }
     let goal = find_goal(page, target);
     let animates = target == SlideTarget::Next && user_allows_animation(page);
     page.guide.animation_goal = page.store.change(|s| {
-        s.selection.select(None);
-        s.viewport.follow_cursor();
-        s.playback.ignore_stops();
+        s.view.selection.select(None);
+        s.view.viewport.follow_cursor();
+        s.player.playback.ignore_stops();
         goal.play_or_jump(s, animates)
     });
 }
@@ -129,8 +129,8 @@ fn find_goal(page: &Page, target: SlideTarget) -> PlaybackTarget {
         moments.extend(stops.within_steps.iter().filter(is_new));
     }
 
-    let cursor = (s.playback.now_us(), s.run().position());
-    let place = |&(us, end): &Moment| (us, end.max(s.first_position()));
+    let cursor = (s.player.playback.now_us(), s.run().position());
+    let place = |&(us, end): &Moment| (us, end.max(s.document.first_position()));
     let all = moments.iter().copied();
     let stop = match target {
         SlideTarget::Next => all.filter(|stop| place(stop) > cursor).min(),
@@ -152,7 +152,7 @@ fn find_goal(page: &Page, target: SlideTarget) -> PlaybackTarget {
 /// command means there: the playback bar's buttons for steps do what the presentation's keys do.
 pub(crate) fn before_command(page: &mut Page, command: Command) -> Command {
     match command {
-        Command::Session(SessionCommand::SeekStep { forward }) => {
+        Command::Player(PlayerCommand::SeekStep { forward }) => {
             let target = if forward {
                 SlideTarget::Next
             } else {

@@ -13,7 +13,7 @@ use crate::page::screen::Sheet;
 use crate::page::{Page, PageMode};
 use crate::persistence::storage::StorageArea;
 use crate::persistence::work::{Item, Kind, Version};
-use crate::session::{Session, SessionCommand};
+use crate::session::{PlayerCommand, Session};
 use lightcone_base::format::with_thousands;
 use lightcone_engine::Run;
 use lightcone_program::{PYTHON, examples, guide};
@@ -105,7 +105,7 @@ pub(crate) fn handle(page: &mut Page, command: ProgramCommand) {
         ProgramCommand::OpenFailure(index) => testing::open_failure(page, index),
         ProgramCommand::GoToLine(line) => {
             page.notices.dismiss();
-            if !page.store.change(|s| s.go_to_line(line)) {
+            if !page.store.view(|s| s.go_to_line(line)) {
                 let limit = with_thousands(Run::DEBUGGER_RECORDS_MAX.into());
                 let is_long = page.store.read().run().trace().len() > Run::DEBUGGER_RECORDS_MAX;
                 let scope = if is_long {
@@ -118,9 +118,9 @@ pub(crate) fn handle(page: &mut Page, command: ProgramCommand) {
             }
         }
         ProgramCommand::SelectLine(_) if current_rejected_edit(page).is_some() => {}
-        ProgramCommand::SelectLine(line) => page.store.change(|s| s.select_source_line(line)),
+        ProgramCommand::SelectLine(line) => page.store.view(|s| s.select_source_line(line)),
         ProgramCommand::SetProcesses(json) => {
-            let Some(program) = page.store.read().program() else {
+            let Some(program) = page.store.read().document.program() else {
                 return;
             };
             match (PYTHON.load_with_tests)(program.source, Some(&json), program.tests) {
@@ -201,7 +201,7 @@ fn open_program(page: &mut Page, text: String) {
             if guide::step_of(&text).is_some() {
                 // A step is judged at the end of its run.
                 page.store
-                    .change(|s| s.handle(SessionCommand::SeekEdge { end: true }));
+                    .view(|s| s.handle_player_command(PlayerCommand::SeekEdge { end: true }));
             }
             apply_program_source(page, text);
             page.screen.sheet = if is_code_open(page) {
@@ -218,7 +218,7 @@ fn open_program(page: &mut Page, text: String) {
 
 /// Saves the editor's text as work, and for a reload.
 fn keep_typed_text(page: &mut Page, text: String) {
-    let Some(program) = page.store.read().program() else {
+    let Some(program) = page.store.read().document.program() else {
         return;
     };
     let typed = page.program.typed.take();
@@ -242,7 +242,7 @@ fn keep_for_reload(page: &Page, text: Option<&str>) {
 }
 
 fn edit_program(page: &mut Page, text: String) {
-    if page.store.read().program().is_none() {
+    if page.store.read().document.program().is_none() {
         return;
     }
     page.url.awaits_program = false;
@@ -257,7 +257,7 @@ fn edit_program(page: &mut Page, text: String) {
 /// Runs the text in place of the current program, or keeps it in the editor with its error.
 #[split_point("tools")]
 pub(crate) fn apply_program_source(page: &mut Page, text: String) {
-    let Some(program) = page.store.read().program() else {
+    let Some(program) = page.store.read().document.program() else {
         return;
     };
     page.platform.take_stopped_load();
@@ -295,7 +295,7 @@ fn set_rejected_edit(page: &mut Page, rejected: Option<RejectedEdit>) {
 }
 
 pub fn current_rejected_edit(page: &Page) -> Option<&Rc<RejectedEdit>> {
-    let running = page.store.read().program()?.source;
+    let running = page.store.read().document.program()?.source;
     page.program
         .rejected_edit
         .as_ref()
@@ -314,7 +314,7 @@ fn rebuild_with_program(page: &mut Page, lab: &'static dyn Lab) {
 /// contains a program.
 pub(crate) fn restore_editor(page: &mut Page) {
     if page.mode == PageMode::Normal
-        && page.store.read().program().is_some()
+        && page.store.read().document.program().is_some()
         && !page.url.awaits_program
     {
         if page.platform.is_reload_or_history_navigation() {
@@ -359,7 +359,7 @@ fn is_code_open(page: &Page) -> bool {
     let is_needed = page.guide.player.is_some() || current_rejected_edit(page).is_some();
     page.program
         .code_choice
-        .unwrap_or_else(|| is_needed || !page.store.read().is_gallery_algorithm())
+        .unwrap_or_else(|| is_needed || !page.store.read().document.is_gallery_algorithm())
 }
 
 pub fn shows_editor(page: &Page) -> bool {
@@ -372,5 +372,5 @@ pub fn shows_editor(page: &Page) -> bool {
         PageMode::Presentation => false,
         PageMode::Embed(parts) => parts.contains(&"code"),
     };
-    mode_has_editor && page.store.read().program().is_some()
+    mode_has_editor && page.store.read().document.program().is_some()
 }

@@ -196,14 +196,14 @@ pub(crate) fn handle(page: &mut Page, command: ScriptCommand) {
         }
         ScriptCommand::DiscardDraft => set_draft(page, None),
         ScriptCommand::Select(offset) if current_draft(page).is_none() => {
-            page.store.change(|s| s.select_command_at(offset))
+            page.store.view(|s| s.select_command_at(offset))
         }
         ScriptCommand::Select(_) => {}
         ScriptCommand::Hold(holds) => {
             actions::perform(page, |s| s.set_holding(holds));
             // The panel would take the place of a program's code, or of a live run's buttons.
             let s = page.store.read();
-            page.script.is_open |= holds && s.program().is_none() && !s.stays_live();
+            page.script.is_open |= holds && s.document.program().is_none() && !s.stays_live();
         }
         ScriptCommand::Rename(target, name) => match page.store.change(|s| s.rename(target, &name))
         {
@@ -215,7 +215,7 @@ pub(crate) fn handle(page: &mut Page, command: ScriptCommand) {
 
 fn set_draft(page: &mut Page, draft: Option<(String, Option<ScriptError>)>) {
     let faulty = draft.as_ref().filter(|(_, error)| error.is_some());
-    page.script.work = Rc::clone(&page.store.read().tree().work);
+    page.script.work = Rc::clone(&page.store.read().document.tree().work);
     page.script
         .work
         .faulty_script
@@ -240,7 +240,8 @@ pub(crate) fn show_faulty_text(page: &mut Page, text: String, error: ScriptError
     if page.mode == PageMode::Normal {
         // Once it is corrected, it must not be saved over the run that is open now.
         page.write_url_and_save();
-        page.store.change(|s| s.set_work_link(Rc::default()));
+        page.store
+            .change(|s| s.document.set_work_link(Rc::default()));
         set_draft(page, Some((text, Some(error))));
         page.on_start_screen = false;
         page.uncover_diagram();
@@ -251,7 +252,7 @@ pub(crate) fn show_faulty_text(page: &mut Page, text: String, error: ScriptError
 #[split_point("tools")]
 fn edit(page: &mut Page, text: String) {
     let returns_to = |detached: &&Scenario| {
-        page.store.read().program().is_none()
+        page.store.read().document.program().is_none()
             && script::lab_id(&text) == Some(detached.lab.spec().id)
     };
     let compiled = match page.script.detached.as_ref().filter(returns_to) {
@@ -271,14 +272,16 @@ fn edit(page: &mut Page, text: String) {
     let is_translated = compiled.text() != text;
     let lab = compiled.scenario.lab;
     if lab != page.store.read().lab() {
-        if page.store.read().program().is_some() {
-            page.script.detached = Some(page.store.read().scenario());
+        if page.store.read().document.program().is_some() {
+            page.script.detached = Some(page.store.read().document.scenario());
         }
         program::before_opening(page, lab);
         let mut session = Session::new(page.labs(), compiled.scenario.clone());
         // The new session lacks the other branches, so those keep their item.
-        if page.store.read().tree().branches().len() == 1 {
-            session.set_work_link(Rc::clone(&page.store.read().tree().work));
+        if page.store.read().document.tree().branches().len() == 1 {
+            session
+                .document
+                .set_work_link(Rc::clone(&page.store.read().document.tree().work));
         }
         page.replace_session(session, "change the lab".into());
     }
@@ -316,16 +319,16 @@ pub(crate) fn restore(page: &mut Page) {
     }
     follow_open_run(page);
     // Someone who has only held messages in a program expects its code.
-    let is_about_code =
-        page.store.read().program().is_some() && page.store.read().tree().builtin_id.is_some();
-    if (page.store.read().has_script() && !is_about_code) || page.script.draft.is_some() {
+    let is_about_code = page.store.read().document.program().is_some()
+        && page.store.read().document.tree().builtin_id.is_some();
+    if (page.store.read().document.has_script() && !is_about_code) || page.script.draft.is_some() {
         show(page, true);
     }
 }
 
 /// Shows the faulty text of a run that has just been opened, or else records the one in the panel.
 fn follow_open_run(page: &mut Page) {
-    let work = Rc::clone(&page.store.read().tree().work);
+    let work = Rc::clone(&page.store.read().document.tree().work);
     if Rc::ptr_eq(&work, &page.script.work) {
         let faulty = current_draft(page).filter(|draft| draft.error.is_some());
         work.faulty_script
@@ -347,10 +350,12 @@ pub(crate) fn after_change(page: &mut Page) {
         page.store.change(Session::update_script);
     }
     follow_open_run(page);
-    if !page.store.read().script.has_dropped_actions() {
+    if !page.store.read().document.script.has_dropped_actions() {
         return;
     }
-    let dropped = page.store.change(|s| s.script.take_dropped_actions());
+    let dropped = page
+        .store
+        .change(|s| s.document.script.take_dropped_actions());
     let named = dropped
         .iter()
         .take(DROPPED_NAMED_MAX)

@@ -47,18 +47,20 @@ pub fn lay_out_first_scenario(
         spec.introduction()?
     };
     let mut session = Session::new(labs, labs.parse(&builtin.json()).ok()?);
-    session.set_diagram_length(SPACING_WIDTH_MIN_PX.max(width.into()));
-    session.seek_time(session.end_us());
+    session
+        .viewer()
+        .set_diagram_length(SPACING_WIDTH_MIN_PX.max(width.into()));
+    session.viewer().seek_end();
     let full_view = session.diagram_view(width as f32, height as f32 + RULER_PX);
     let (from, to) = part_with_most_steps(&session, &full_view, f64::from(width))
-        .unwrap_or(session.viewport.window());
+        .unwrap_or(session.view.viewport.window());
     let mut view = DiagramView {
         now_us: None,
         from,
         to,
         ..full_view
     };
-    if session.program().is_some() {
+    if session.document.program().is_some() {
         // Its steps may be all that shows its routine messages.
         view.excerpt.numbered = false;
     } else {
@@ -80,11 +82,11 @@ pub fn lay_out_first_scenario(
 /// they are few and none is bookkeeping.
 fn draw_system(session: &mut Session, size: Point) -> Scene {
     let delay_us = session.run().scenario().network.delay.mean_us();
-    let steps = session.story.steps().iter();
+    let steps = session.view.story.steps().iter();
     let moments_us = Vec::from_iter(steps.map(|step| (step.at_us + delay_us / 2) as f64));
     let mut best = (0, session.end_us());
     for us in moments_us {
-        session.seek_time(us);
+        session.viewer().seek_time(us);
         let flights = &session.frame().in_flight;
         let is_minor = |flight: &InFlightFrame| {
             session
@@ -97,7 +99,7 @@ fn draw_system(session: &mut Session, size: Point) -> Scene {
         }
     }
     let (_, now_us) = best;
-    session.seek_time(now_us);
+    session.viewer().seek_time(now_us);
     let system = System::new(session.view_source(), session.frame(), &[]);
     Painter::default().paint_within(&system, &PaintOptions::new(size, now_us))
 }
@@ -152,6 +154,7 @@ fn part_with_most_steps(session: &Session, view: &DiagramView, width: f64) -> Op
     let scale = view.scale.as_ref()?;
     let span = (width - SPACING_WIDTH_MIN_PX.max(width) + session.axis_px()?).min(scale.length());
     let steps: Vec<f64> = session
+        .view
         .story
         .steps()
         .iter()

@@ -5,7 +5,7 @@
     reason = "a new command has to say what it touches"
 )]
 
-use super::{Command, LayoutCommand, MenuTarget, SessionCommand, ViewCommand};
+use super::{Command, LayoutCommand, MenuTarget, ViewCommand};
 use crate::features::branches::BranchCommand;
 use crate::features::documents::ExerciseCommand;
 use crate::features::experiment::ExperimentCommand;
@@ -16,7 +16,7 @@ use crate::features::program::ProgramCommand;
 use crate::features::script::ScriptCommand;
 use crate::page::parts::Part;
 use crate::page::screen::{ScreenCommand, Sheet};
-use crate::session::NameTarget;
+use crate::session::{LiveCommand, NameTarget, PlayerCommand};
 
 /// How much a command may change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -195,7 +195,8 @@ impl Command {
         use Subject::{Process, Record, Run};
         match self {
             // The open run.
-            Command::Session(command) => session_policy(*command),
+            Command::Player(command) => player_policy(*command),
+            Command::Live(command) => live_policy(*command),
             Command::View(command) => view_policy(command),
             Command::ToggleCut | Command::Reset | Command::CancelJob => CHANGES,
             Command::Action(_)
@@ -271,31 +272,21 @@ impl Command {
     }
 }
 
-fn session_policy(command: SessionCommand) -> Policy<'static> {
-    use SessionCommand as C;
+fn player_policy(command: PlayerCommand) -> Policy<'static> {
+    use PlayerCommand as C;
     match command {
-        C::TogglePlay
-        | C::Speed { .. }
-        | C::SetPace(_)
-        | C::Select(None)
-        | C::SelectNext { .. }
-        | C::Fit
-        | C::FollowCursor
-        | C::SetClockLabels(_)
-        | C::SetAxis(_)
-        | C::ToggleMessageKind(_) => VIEWS,
+        C::TogglePlay | C::Speed { .. } | C::SetPace(_) => VIEWS,
         C::Step { .. } | C::SeekEdge { .. } | C::Skip(_) | C::SeekStep { .. } | C::GoToStep(_) => {
             VIEWS.moving_cursor()
         }
         C::Seek(_) => VIEWS.moving_cursor().frequent(),
-        C::SeekEvent(_) | C::Select(Some(_)) => VIEWS.about(Subject::Run).moving_cursor(),
-        C::CompareWith(_) => VIEWS.about(Subject::Record),
-        C::Hover(Some(_)) | C::HoverMessage(Some(_)) => VIEWS.about(Subject::Record).frequent(),
-        C::Hover(None)
-        | C::HoverMessage(None)
-        | C::Zoom { .. }
-        | C::ZoomAtCursor(_)
-        | C::Pan(_) => VIEWS.frequent(),
+        C::SeekEvent(_) => VIEWS.about(Subject::Run).moving_cursor(),
+    }
+}
+
+fn live_policy(command: LiveCommand) -> Policy<'static> {
+    use LiveCommand as C;
+    match command {
         C::Settle | C::KeepRunning => EDITS_SCRIPT,
         C::SendRequests(true) | C::RestartTraffic => EDITS_SCRIPT.in_part(Part::DETAILS),
         C::SendRequests(false) => CHANGES,
@@ -305,7 +296,21 @@ fn session_policy(command: SessionCommand) -> Policy<'static> {
 fn view_policy(command: &ViewCommand) -> Policy<'static> {
     use ViewCommand as C;
     match command {
-        C::Search(_) => VIEWS,
+        C::Select(None)
+        | C::SelectNext { .. }
+        | C::Fit
+        | C::FollowCursor
+        | C::SetClockLabels(_)
+        | C::SetAxis(_)
+        | C::ToggleMessageKind(_)
+        | C::Search(_) => VIEWS,
+        C::Select(Some(_)) => VIEWS.about(Subject::Run).moving_cursor(),
+        C::Hover(Some(_)) | C::HoverMessage(Some(_)) => VIEWS.about(Subject::Record).frequent(),
+        C::Hover(None)
+        | C::HoverMessage(None)
+        | C::Zoom { .. }
+        | C::ZoomAtCursor(_)
+        | C::Pan(_) => VIEWS.frequent(),
         C::SetOrientation(_)
         | C::ToggleLane(_)
         | C::ToggleGroup(_)
@@ -321,7 +326,7 @@ fn view_policy(command: &ViewCommand) -> Policy<'static> {
         | C::ToggleGap(_)
         | C::ToggleRoutine
         | C::ToggleOverview => VIEWS.about(Subject::Process),
-        C::Explain(_) | C::Highlight(_) => VIEWS.about(Subject::Record),
+        C::CompareWith(_) | C::Explain(_) | C::Highlight(_) => VIEWS.about(Subject::Record),
     }
 }
 

@@ -62,7 +62,7 @@ impl Page {
                     log_viewer::handle(self, LogCommand::Search(String::new()));
                 } else {
                     self.store
-                        .change(|s| s.handle_view_command(ViewCommand::Search(String::new())));
+                        .view(|s| s.handle_view_command(ViewCommand::Search(String::new())));
                 }
                 self.platform.focus(Region::Diagram);
             }

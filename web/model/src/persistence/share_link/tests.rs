@@ -1,8 +1,7 @@
 use super::{Link, LinkTarget, lab_id_in_json, percent_encode, write_fragment};
 use crate::session::Session;
 use lightcone_diagram::lay_out;
-use lightcone_labs as labs;
-use lightcone_labs::BUILT_IN;
+use lightcone_labs::{self as labs, BUILT_IN};
 use proptest::prelude::*;
 
 const JSON: &str = r#"{"format":"lightcone/1","lab":"mesi","title":"Größe & “mehr”","acts":[]}"#;
@@ -145,7 +144,7 @@ fn every_built_in_scenario_round_trips_through_a_link() {
 
 /// The link that the page would write.
 fn link_to(s: &Session) -> String {
-    let mut extra_fields = vec![("t", (s.playback.now_us()).to_string())];
+    let mut extra_fields = vec![("t", (s.player.playback.now_us()).to_string())];
     let pairs = s.link_fields();
     extra_fields.extend(
         pairs
@@ -154,7 +153,7 @@ fn link_to(s: &Session) -> String {
     );
     write_fragment(
         s.lab().spec().id,
-        &s.scenario().to_json_line(),
+        &s.document.scenario().to_json_line(),
         &extra_fields,
     )
 }
@@ -165,11 +164,12 @@ fn a_link_to_every_built_in_scenario_opens_the_same_run_and_the_same_picture() {
     for lab in labs::LABS {
         for builtin in lab.spec().scenarios {
             let mut s = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("a scenario"));
-            s.playback.pause();
-            s.seek_time(s.scenario().until_us as f64 * 0.7);
+            s.player.playback.pause();
+            let at_us = s.document.scenario().until_us as f64 * 0.7;
+            s.viewer().seek_time(at_us);
             // The whole run at phone width.
-            s.set_diagram_length(380.0);
-            s.fit();
+            s.viewer().set_diagram_length(380.0);
+            s.viewer().fit();
             let link = Link::parse(BUILT_IN, &link_to(&s));
             let LinkTarget::Run(json) = &link.target else {
                 panic!("{}: {link:?}", builtin.id)
@@ -179,7 +179,7 @@ fn a_link_to_every_built_in_scenario_opens_the_same_run_and_the_same_picture() {
                 labs::parse(json).expect("the same scenario"),
                 &link,
             );
-            opened.set_diagram_length(380.0);
+            opened.viewer().set_diagram_length(380.0);
             assert_eq!(
                 (warning, opened.run().hash()),
                 (None, s.run().hash()),
@@ -213,7 +213,11 @@ fn a_link_leads_to_a_moment_hours_after_the_beginning() {
     );
     let (s, warning) = Session::from_link(BUILT_IN, labs::parse(late).expect("a scenario"), &link);
     assert_eq!(
-        (s.playback.view_us(), s.playback.is_playing(), warning),
+        (
+            s.player.playback.view_us(),
+            s.player.playback.is_playing(),
+            warning
+        ),
         (5e9, false, None)
     );
 }

@@ -6,158 +6,29 @@ use super::planned_actions::{
     with_stable_references, with_stable_references_where, without_settings,
 };
 use super::script::recompiled;
+use crate::session::lookahead::blocking_interruption;
 use crate::session::player::live_speed::running_timeouts_us;
-use crate::session::{ActionRow, Session, action_label};
+use crate::session::{ActionRow, Document, Session, action_label};
 use lightcone_base::json::InputError;
 use lightcone_diagram::DiagramIndex;
 use lightcone_engine::Run;
+use lightcone_protocol::InterruptionKind;
 use lightcone_scenario::Scenario;
 use lightcone_script::edit::with_changed_actions;
-use lightcone_spec::{LinkChange, TIME_US_MAX};
-use lightcone_trace::causality::is_event;
+use lightcone_spec::LinkChange;
 use lightcone_trace::{
-    Action, ActionTime, MessageChange, MessageId, MessageSelector, PlannedAction, RecordId,
-    RecordKind,
+    Action, ActionTime, MessageChange, MessageId, MessageSelector, PlannedAction,
 };
 
 /// Records that are simulated at once to reach an action.
-const CATCH_UP_RECORDS_MAX: u32 = 5_000;
+pub(in crate::session) const CATCH_UP_RECORDS_MAX: u32 = 5_000;
 /// The time that passes after an action in a run in which nothing else happens.
 const AFTER_ACTION_US: u64 = 10_000;
-/// A request that takes longer is stuck behind a fault, and the next one does not wait for it.
-const EARLIER_REQUEST_INSTANTS_MAX: usize = 200;
-/// The pause before a request that has waited for earlier ones, so that it gets its own instant.
-const BETWEEN_REQUESTS_US: u64 = 1_000;
 
-impl Session {
-    /// Extends the run by the lab's typical time span.
-    fn extend_run(&mut self) {
-        self.run
-            .extend(self.playback.now_us() + self.lab().spec().diagram.span_us);
-    }
-
-    /// Clears all faults and plays until the system is idle.
-    pub fn settle(&mut self) {
-        let label = action_label(&self.run, &Action::Settle);
-        if self.is_at_end() && self.try_acting_in_script(&[Action::Settle], &label) {
-            return self.play_story();
-        }
-
-        let from_us = self.playback.view_us();
-        self.run.seek_time(from_us as u64, u32::MAX);
-        self.before_settling(&label);
-        self.run.settle_from(from_us as u64);
-        self.after_action();
-
-        // Return to where the user was, and play the settling from there.
-        self.seek_time(from_us);
-        self.selection.select(None);
-        self.playback.forget_stops_from(self.run.position());
-        self.viewport.follow_cursor();
-        self.playback.set_playing(true);
-    }
-
-    /// Acts at the cursor. A finished run resumes to show the effect.
-    pub(crate) fn apply_action(&mut self, action: Action) {
-        let label = action_label(&self.run, &action);
-        self.apply_actions(vec![action], &label);
-    }
-
-    /// Performs several actions at the same instant, as one undo step.
-    pub(crate) fn apply_actions(&mut self, actions: Vec<Action>, label: &str) {
-        self.cancel_long_seek();
-        if self.try_acting_in_script(&actions, label) {
-            return;
-        }
-
-        let stands_still = self.stands_still();
-        let resumes = self.is_at_end() && !stands_still;
-        let should_compare = self.is_in_the_past() && !self.is_guide_acting;
-        let first_record = self.run.position();
-        self.before_action(label);
-        self.drop_unwanted_actions(&actions);
-        self.prepare_later_actions(&actions);
-
-        // Keep a copy of the run, to find out what the actions change. Fork only after the later
-        // actions are prepared, or these actions would seem to have prevented the dropped ones.
-        let run_without_actions = should_compare.then(|| self.run.fork());
-        self.simulate_actions(&actions);
-        if let Some(before) = &run_without_actions
-            && !self.is_script_acting
-        {
-            self.drop_impossible_actions(before);
-        }
-        self.after_action();
-
-        // Show the result.
-        self.on_cursor_moved();
-        self.selection.select(None);
-        self.playback.forget_stops_from(self.run.position());
-        self.viewport.follow_cursor();
-        if resumes {
-            self.playback.set_playing(true);
-            // Extend the run, because the effect may wait for a timer: a disk, a bus, an election.
-            if self.is_script_acting && self.has_timers() {
-                self.extend_run();
-            }
-        }
-        self.switch_axis_if_marks_overlap();
-        if stands_still {
-            return;
-        }
-
-        let now_us = self.playback.now_us();
-        let effect = run_without_actions.and_then(|without| {
-            FirstEffect::find(&self.run, without, &actions, first_record, now_us)
-        });
-        self.playback.await_effect(effect);
-    }
-
-    /// Passes actions to the simulator, at the time of the cursor.
-    fn simulate_actions(&mut self, actions: &[Action]) {
-        let now_us = self.playback.now_us();
-        for (i, action) in actions.iter().enumerate() {
-            if i > 0 && matches!(action, Action::Message { .. }) {
-                // The action before this one may still have to send the message.
-                self.run.seek_time(now_us, u32::MAX);
-            }
-            self.run.apply_action(action.clone(), now_us);
-        }
-
-        // Finish the step, so that the action's effect is visible. Go no further, because the user
-        // has not seen later events yet.
-        if self.run.frame().mid_step {
-            self.run.seek_time(now_us, u32::MAX);
-        }
-    }
-
+impl Document {
     fn has_timers(&self) -> bool {
         let processes = &self.frame.processes;
         processes.iter().any(|process| !process.timers.is_empty())
-    }
-
-    /// Goes back to a message's send event and changes its delivery.
-    pub(crate) fn change_sent_message(&mut self, message: MessageId, change: MessageChange) {
-        self.seek_event(self.run.trace().message(message).send);
-        self.apply_action(Action::Message {
-            which: MessageSelector::Id(message),
-            surgery: change,
-        });
-    }
-
-    /// Applies an action from `window.lightcone`, which extends a finished run by a fixed time.
-    pub fn apply_action_json(&mut self, text: &str) -> Result<(), InputError> {
-        let action = self.run.scenario().read_action(text)?;
-        self.is_script_acting = true;
-        self.apply_action(action);
-        self.is_script_acting = false;
-        Ok(())
-    }
-
-    /// The last refusal, if the newest record is one.
-    pub fn refusal(&self) -> Option<String> {
-        let id = self.frame.event?;
-        (self.run.trace().record(id).kind == RecordKind::Refused).then(|| self.run.screen_label(id))
     }
 
     /// The branch's actions, sorted by time.
@@ -204,50 +75,6 @@ impl Session {
         }
     }
 
-    /// Prepares the actions after the cursor for the insertion of `actions`, which renumbers later
-    /// records and messages.
-    ///
-    /// Later actions normally stay, and are made independent of ids. Guides and `window.lightcone`
-    /// leave the user's later actions in the old branch instead, because that is their released
-    /// behaviour, unless `actions` only change messages.
-    fn prepare_later_actions(&mut self, actions: &[Action]) {
-        let trace = self.run.trace();
-        if self.run.position() >= trace.len() {
-            return;
-        }
-        let simulated_us = trace.record(trace.len() - 1).at_us;
-
-        let is_by_user = !self.is_guide_acting && !self.is_script_acting;
-        let only_changes_messages = actions
-            .iter()
-            .all(|action| matches!(action, Action::Message { .. }));
-        if is_by_user && self.live.has_started {
-            self.discard_live_future();
-        } else if is_by_user || only_changes_messages {
-            self.stabilise_later_actions(is_by_user);
-        } else {
-            self.remove_user_actions_until(simulated_us);
-        }
-    }
-
-    /// Replaces the ids in later actions by times and link positions.
-    fn stabilise_later_actions(&mut self, is_by_user: bool) {
-        let position = self.run.position();
-        let now_us = self.playback.now_us();
-        let acts = with_stable_references_where(&self.run, |when, at_us| {
-            let follows_later_record = matches!(when, ActionTime::After(id) if id >= position);
-            follows_later_record || (is_by_user && at_us > now_us)
-        });
-        if acts != self.run.scenario().acts {
-            self.replace_run(Run::new(Scenario {
-                acts,
-                ..self.run.scenario().clone()
-            }));
-            self.index = DiagramIndex::default();
-            self.run.seek(position);
-        }
-    }
-
     /// Removes the user's timed actions between the cursor and `until_us`.
     fn remove_user_actions_until(&mut self, until_us: u64) {
         let actions = &self.run.scenario().acts;
@@ -257,115 +84,6 @@ impl Session {
             user_added[index] && matches!(actions[index].when, ActionTime::At(us) if us <= until_us)
         });
         self.run.remove_planned_actions(&later);
-    }
-
-    pub(in crate::session) fn replace_actions(
-        &mut self,
-        actions: Vec<PlannedAction>,
-        description: String,
-    ) {
-        self.push_undo_step(description);
-        let mut scenario = self.run.scenario().clone();
-        for planned in &actions {
-            if let ActionTime::At(us) = planned.when {
-                scenario.until_us = scenario.until_us.max(us);
-            }
-        }
-        scenario.acts = actions;
-        self.replay(scenario);
-    }
-
-    pub(in crate::session) fn stop_at_first_effect(&mut self) {
-        let Some(effect) = self.playback.reached_effect() else {
-            return;
-        };
-        let happened =
-            |&id: &RecordId| id < self.run.position() && is_event(self.run.trace().record(id));
-        self.selection.select(effect.record.filter(happened));
-        self.playback.pause();
-    }
-
-    /// Attributes the changes in `change` to a guide.
-    pub(crate) fn as_guide<T>(&mut self, change: impl FnOnce(&mut Session) -> T) -> T {
-        self.is_guide_acting = true;
-        let result = change(self);
-        self.is_guide_acting = false;
-        result
-    }
-
-    /// While set, all changes share one undo step.
-    pub(crate) fn set_guide_acting(&mut self, guided: bool) {
-        self.is_guide_acting = guided;
-    }
-
-    /// Discards a live run's future, including the user's later actions. They were reactions to
-    /// the discarded events, so they stay only in the old branch.
-    fn discard_live_future(&mut self) {
-        let user_added = self.tree.user_added_flags(&self.run.scenario().acts);
-        let mut later = self.run.planned_action_indices();
-        later.retain(|&index| user_added[index]);
-        self.run.remove_planned_actions(&later);
-
-        let position = self.run.position();
-        let original_end_us = self.tree.original_scenario.until_us;
-        self.replace_run(Run::new(Scenario {
-            until_us: self.playback.now_us().max(original_end_us),
-            ..self.run.scenario().clone()
-        }));
-        self.index = DiagramIndex::default();
-        self.run.seek(position);
-    }
-
-    /// Continues playback after the user's action, unless time stands still. Returns a sentence
-    /// about the action's first effect, if it changed a known future.
-    pub(crate) fn play_consequences(&mut self) -> Option<String> {
-        let effect = self.playback.take_awaited_effect();
-        let stands_still = self.stands_still();
-        // A live run gets its time when it goes on.
-        let is_live = self.playback.is_live() || (self.live.has_started && stands_still);
-        if !is_live && (stands_still || !self.is_ended_by_script()) {
-            self.extend_past_consequences(self.playback.now_us());
-        }
-        if !self.is_holding() && !stands_still {
-            self.play_story();
-        }
-        effect.map(|effect| effect.description)
-    }
-
-    /// Extends the run until everything up to `from_us` has played out.
-    pub(crate) fn extend_past_consequences(&mut self, from_us: u64) {
-        let mut run = self.run.fork();
-        let has_caught_up = run.seek_time(from_us, CATCH_UP_RECORDS_MAX);
-        if !has_caught_up {
-            return;
-        }
-
-        // An action without consequences needs some time after it, to show that there are none.
-        // The next action then does not share its instant.
-        let played_us = run.played_out_us(from_us);
-        let pause_us = if played_us == from_us {
-            AFTER_ACTION_US
-        } else {
-            0
-        };
-        let earliest_us = from_us + running_timeouts_us(&self.frame).min().unwrap_or(pause_us);
-        self.extend_to(played_us.max(earliest_us));
-    }
-
-    /// Extends the run to `end_us`, rounded up to a whole millisecond.
-    fn extend_to(&mut self, end_us: u64) {
-        self.run
-            .extend(end_us.next_multiple_of(1_000).min(TIME_US_MAX));
-        self.tree.update_current(&self.run);
-    }
-
-    /// Whether the run is an example that has played to its end, and that the user has neither
-    /// changed nor is presenting.
-    pub(crate) fn is_finished_example(&self) -> bool {
-        self.story.is_builtin()
-            && !self.live.has_started
-            && !self.is_presented()
-            && self.is_at_end()
     }
 
     /// The user's last change of the network, with its name, if messages were sent before it.
@@ -382,12 +100,277 @@ impl Session {
         is_late.then(|| (change, network_change_name(change)))
     }
 
+    pub(in crate::session) fn add_automatic_steps_from(&mut self, from_us: u64) {
+        let mut scenario = self.run.scenario().clone();
+        let earlier_us = scenario.automatic_steps_from_us().unwrap_or(from_us);
+        scenario.set_automatic_steps_from_us(Some(from_us.min(earlier_us)));
+        self.run.set_steps(scenario.steps);
+    }
+}
+
+impl Session {
+    /// Extends the run by the lab's typical time span.
+    fn extend_run(&mut self) {
+        self.document
+            .run
+            .extend(self.player.playback.now_us() + self.lab().spec().diagram.span_us);
+    }
+
+    /// Clears all faults and plays until the system is idle.
+    pub fn settle(&mut self) {
+        let label = action_label(&self.document.run, &Action::Settle);
+        if self.is_at_end() && self.try_acting_in_script(&[Action::Settle], &label) {
+            return self.viewer().play_story();
+        }
+
+        let from_us = self.player.playback.view_us();
+        self.document.run.seek_time(from_us as u64, u32::MAX);
+        self.before_settling(&label);
+        self.document.run.settle_from(from_us as u64);
+        self.after_action();
+
+        // Return to where the user was, and play the settling from there.
+        self.viewer().seek_time(from_us);
+        self.view.selection.select(None);
+        self.player
+            .playback
+            .forget_stops_from(self.document.run.position());
+        self.view.viewport.follow_cursor();
+        self.player.playback.set_playing(true);
+    }
+
+    /// Acts at the cursor. A finished run resumes to show the effect.
+    pub(crate) fn apply_action(&mut self, action: Action) {
+        let label = action_label(&self.document.run, &action);
+        self.apply_actions(vec![action], &label);
+    }
+
+    /// Performs several actions at the same instant, as one undo step.
+    pub(crate) fn apply_actions(&mut self, actions: Vec<Action>, label: &str) {
+        self.viewer().cancel_long_seek();
+        if self.try_acting_in_script(&actions, label) {
+            return;
+        }
+
+        let stands_still = self.stands_still();
+        let resumes = self.is_at_end() && !stands_still;
+        let should_compare = self.document.is_in_the_past() && !self.document.is_guide_acting;
+        let first_record = self.document.run.position();
+        self.before_action(label);
+        self.drop_unwanted_actions(&actions);
+        self.prepare_later_actions(&actions);
+
+        // Keep a copy of the run, to find out what the actions change. Fork only after the later
+        // actions are prepared, or these actions would seem to have prevented the dropped ones.
+        let run_without_actions = should_compare.then(|| self.document.run.fork());
+        self.simulate_actions(&actions);
+        if let Some(before) = &run_without_actions
+            && !self.document.is_script_acting
+        {
+            self.document.drop_impossible_actions(before);
+        }
+        self.after_action();
+
+        // Show the result.
+        self.viewer().on_cursor_moved();
+        self.view.selection.select(None);
+        self.player
+            .playback
+            .forget_stops_from(self.document.run.position());
+        self.view.viewport.follow_cursor();
+        if resumes {
+            self.player.playback.set_playing(true);
+            // Extend the run, because the effect may wait for a timer: a disk, a bus, an election.
+            if self.document.is_script_acting && self.document.has_timers() {
+                self.extend_run();
+            }
+        }
+        self.viewer().switch_axis_if_marks_overlap();
+        if stands_still {
+            return;
+        }
+
+        let now_us = self.player.playback.now_us();
+        let effect = run_without_actions.and_then(|without| {
+            FirstEffect::find(&self.document.run, without, &actions, first_record, now_us)
+        });
+        self.player.playback.await_effect(effect);
+    }
+
+    /// Passes actions to the simulator, at the time of the cursor.
+    fn simulate_actions(&mut self, actions: &[Action]) {
+        let now_us = self.player.playback.now_us();
+        for (i, action) in actions.iter().enumerate() {
+            if i > 0 && matches!(action, Action::Message { .. }) {
+                // The action before this one may still have to send the message.
+                self.document.run.seek_time(now_us, u32::MAX);
+            }
+            self.document.run.apply_action(action.clone(), now_us);
+        }
+
+        // Finish the step, so that the action's effect is visible. Go no further, because the user
+        // has not seen later events yet.
+        if self.document.run.frame().mid_step {
+            self.document.run.seek_time(now_us, u32::MAX);
+        }
+    }
+
+    /// Goes back to a message's send event and changes its delivery.
+    pub(crate) fn change_sent_message(&mut self, message: MessageId, change: MessageChange) {
+        let send = self.run().trace().message(message).send;
+        self.viewer().seek_event(send);
+        self.apply_action(Action::Message {
+            which: MessageSelector::Id(message),
+            surgery: change,
+        });
+    }
+
+    /// Applies an action from `window.lightcone`, which extends a finished run by a fixed time.
+    pub fn apply_action_json(&mut self, text: &str) -> Result<(), InputError> {
+        let action = self.document.run.scenario().read_action(text)?;
+        self.document.is_script_acting = true;
+        self.apply_action(action);
+        self.document.is_script_acting = false;
+        Ok(())
+    }
+
+    /// Prepares the actions after the cursor for the insertion of `actions`, which renumbers later
+    /// records and messages.
+    ///
+    /// Later actions normally stay, and are made independent of ids. Guides and `window.lightcone`
+    /// leave the user's later actions in the old branch instead, because that is their released
+    /// behaviour, unless `actions` only change messages.
+    fn prepare_later_actions(&mut self, actions: &[Action]) {
+        let trace = self.document.run.trace();
+        if self.document.run.position() >= trace.len() {
+            return;
+        }
+        let simulated_us = trace.record(trace.len() - 1).at_us;
+
+        let is_by_user = self.document.is_user_acting();
+        let only_changes_messages = actions
+            .iter()
+            .all(|action| matches!(action, Action::Message { .. }));
+        if is_by_user && self.player.has_been_live() {
+            self.discard_live_future();
+        } else if is_by_user || only_changes_messages {
+            self.stabilise_later_actions(is_by_user);
+        } else {
+            self.document.remove_user_actions_until(simulated_us);
+        }
+    }
+
+    /// Replaces the ids in later actions by times and link positions.
+    fn stabilise_later_actions(&mut self, is_by_user: bool) {
+        let position = self.document.run.position();
+        let now_us = self.player.playback.now_us();
+        let acts = with_stable_references_where(&self.document.run, |when, at_us| {
+            let follows_later_record = matches!(when, ActionTime::After(id) if id >= position);
+            follows_later_record || (is_by_user && at_us > now_us)
+        });
+        if acts != self.document.run.scenario().acts {
+            self.document.replace_run(Run::new(Scenario {
+                acts,
+                ..self.document.run.scenario().clone()
+            }));
+            self.document.index = DiagramIndex::default();
+            self.document.run.seek(position);
+        }
+    }
+
+    pub(super) fn replace_actions(&mut self, actions: Vec<PlannedAction>, description: String) {
+        self.push_undo_step(description);
+        let mut scenario = self.document.run.scenario().clone();
+        for planned in &actions {
+            if let ActionTime::At(us) = planned.when {
+                scenario.until_us = scenario.until_us.max(us);
+            }
+        }
+        scenario.acts = actions;
+        self.replay(scenario);
+    }
+
+    /// Attributes the changes in `change` to a guide.
+    pub(crate) fn as_guide<T>(&mut self, change: impl FnOnce(&mut Session) -> T) -> T {
+        self.document.is_guide_acting = true;
+        let result = change(self);
+        self.document.is_guide_acting = false;
+        result
+    }
+
+    /// Discards a live run's future, including the user's later actions. They were reactions to
+    /// the discarded events, so they stay only in the old branch.
+    fn discard_live_future(&mut self) {
+        let user_added = self
+            .document
+            .tree
+            .user_added_flags(&self.document.run.scenario().acts);
+        let mut later = self.document.run.planned_action_indices();
+        later.retain(|&index| user_added[index]);
+        self.document.run.remove_planned_actions(&later);
+
+        let position = self.document.run.position();
+        let original_end_us = self.document.tree.original_scenario.until_us;
+        self.document.replace_run(Run::new(Scenario {
+            until_us: self.player.playback.now_us().max(original_end_us),
+            ..self.document.run.scenario().clone()
+        }));
+        self.document.index = DiagramIndex::default();
+        self.document.run.seek(position);
+    }
+
+    /// Continues playback after the user's action, unless time stands still. Returns a sentence
+    /// about the action's first effect, if it changed a known future.
+    pub(crate) fn play_consequences(&mut self) -> Option<String> {
+        let effect = self.player.playback.take_awaited_effect();
+        let stands_still = self.stands_still();
+        // A live run gets its time when it goes on.
+        let is_live =
+            self.player.playback.is_live() || (self.player.has_been_live() && stands_still);
+        if !is_live && (stands_still || !self.is_ended_by_script()) {
+            self.extend_past_consequences(self.player.playback.now_us());
+        }
+        if !self.is_holding() && !stands_still {
+            self.viewer().play_story();
+        }
+        effect.map(|effect| effect.description)
+    }
+
+    /// Extends the run until everything up to `from_us` has played out.
+    pub(crate) fn extend_past_consequences(&mut self, from_us: u64) {
+        let mut run = self.document.run.fork();
+        let has_caught_up = run.seek_time(from_us, CATCH_UP_RECORDS_MAX);
+        if !has_caught_up {
+            return;
+        }
+
+        // An action without consequences needs some time after it, to show that there are none.
+        // The next action then does not share its instant.
+        let played_us = run.played_out_us(from_us);
+        let pause_us = if played_us == from_us {
+            AFTER_ACTION_US
+        } else {
+            0
+        };
+        let earliest_us = from_us
+            + running_timeouts_us(&self.document.frame)
+                .min()
+                .unwrap_or(pause_us);
+        self.document.extend_to(played_us.max(earliest_us));
+    }
+
+    /// Whether the run is an example that has played to its end, and that the user has neither
+    /// changed nor is presenting.
+    pub(crate) fn is_finished_example(&self) -> bool {
+        self.view.story.is_builtin() && !self.playback_rules().is_directed_live && self.is_at_end()
+    }
+
     /// Plays the run again as a branch in which a setting of the network holds from the start.
     pub(crate) fn replay_with_network(&mut self, change: LinkChange, name: &str) {
         self.push_undo_step(format!("replay with {name}"));
-        let had_script = self.has_script();
-        let mut scenario = self.with_roles_in_script(self.run.scenario().clone());
-        scenario.acts = with_stable_references(&self.run, 0);
+        let had_script = self.document.has_script();
+        let mut scenario = self.with_roles_in_script(self.document.run.scenario().clone());
+        scenario.acts = with_stable_references(&self.document.run, 0);
         set_network_from_start(&mut scenario, change);
         if scenario.last_script().is_some()
             && let Ok(script) = self.script()
@@ -398,59 +381,65 @@ impl Session {
         let last_action_us = scenario
             .acts
             .iter()
-            .filter_map(|planned| action_time_us(&self.run, planned.when))
+            .filter_map(|planned| action_time_us(&self.document.run, planned.when))
             .max();
 
-        self.seek_time(0.0);
+        self.viewer().seek_time(0.0);
         self.fork(name);
-        let (scenario, dropped) = recompiled(self.labs, scenario);
-        self.script.set_dropped(dropped);
-        self.replace_run(Run::new(scenario));
+        let (scenario, dropped) = recompiled(self.document.labs, scenario);
+        self.document.script.set_dropped(dropped);
+        self.document.replace_run(Run::new(scenario));
         self.on_run_replaced(0.0, None);
 
         if !had_script {
             self.extend_past_consequences(last_action_us.unwrap_or(0));
         }
-        self.play_story();
+        self.viewer().play_story();
     }
 
     /// Switches to automatic steps from the cursor on, so that a new action gets a step even in a
     /// scenario whose steps an author has written.
-    pub(in crate::session) fn continue_own_steps(&mut self) {
-        if !self.run.scenario().own_steps().is_empty() {
-            self.add_automatic_steps_from(self.playback.now_us());
+    pub(super) fn continue_own_steps(&mut self) {
+        if !self.document.run.scenario().own_steps().is_empty() {
+            self.document
+                .add_automatic_steps_from(self.player.playback.now_us());
         }
     }
 
-    pub(in crate::session) fn add_automatic_steps_from(&mut self, from_us: u64) {
-        let mut scenario = self.run.scenario().clone();
-        let earlier_us = scenario.automatic_steps_from_us().unwrap_or(from_us);
-        scenario.set_automatic_steps_from_us(Some(from_us.min(earlier_us)));
-        self.run.set_steps(scenario.steps);
+    /// Goes to the first violation. With `settle`, includes those that appear only after settling.
+    pub(crate) fn go_to_violation(&mut self, settle: bool) {
+        self.document
+            .run
+            .seek_time(self.document.run.scenario().until_us, u32::MAX);
+        if settle {
+            self.document.run.settle();
+        }
+        self.viewer().on_cursor_moved();
+        self.viewer().stop_at_violation();
+        self.viewer().fit();
     }
 
-    /// In a lab whose requests are a sequence, skips to the end of those that are still playing.
-    /// Does nothing if the user has paused or gone back, and so has chosen the request's time.
-    pub(crate) fn finish_earlier_requests(&mut self) {
-        let is_sequential = self.lab().script_profile().has_sequential_requests;
-        if !is_sequential || !self.playback.is_playing() || self.is_in_the_past() {
-            return;
+    /// Continues an interrupted run up to the time that is shown.
+    pub(crate) fn resume_interrupted(&mut self) {
+        let position = self.document.run.position();
+        let was_blocked = blocking_interruption(self.run()).is_some();
+        if self
+            .run()
+            .interruption()
+            .is_some_and(|interruption| interruption.kind != InterruptionKind::Yielded)
+        {
+            // The event may lie after that time, if the page was looking ahead.
+            self.document.run.seek(self.document.run.trace().len() + 1);
+            self.document.run.seek(position);
+            self.viewer().on_cursor_moved();
         }
-
-        // Simulate a copy, one instant at a time, until no message or timeout is pending.
-        let mut ahead = self.run.fork();
-        for _ in 0..EARLIER_REQUEST_INSTANTS_MAX {
-            let frame = ahead.frame();
-            let is_busy = frame.in_flight.iter().any(|flight| !flight.link)
-                || running_timeouts_us(&frame).next().is_some();
-            let next_us = ahead.next_us();
-            match next_us {
-                Some(next_us) if is_busy => ahead.seek_time(next_us, CATCH_UP_RECORDS_MAX),
-                _ => {
-                    let free_us = ahead.now_us() + BETWEEN_REQUESTS_US;
-                    return self.seek_time(self.playback.view_us().max(free_us as f64));
-                }
-            };
+        if self.document.is_open_ended {
+            self.document.run.extend_until_settled();
+        }
+        if was_blocked {
+            let target_us = self.player.playback.long_seek_target_us();
+            let at_us = target_us.unwrap_or(self.player.playback.view_us());
+            self.viewer().start_long_seek(at_us);
         }
     }
 }

@@ -20,7 +20,7 @@ const CACHED_HANDLERS_MAX: usize = 100;
 
 /// The handlers found so far. They are kept because finding one may replay part of the run.
 #[derive(Default)]
-pub(in crate::session) struct HandlerCache {
+pub(super) struct HandlerCache {
     /// Identifies the run that the record ids belong to.
     key: Cell<Option<RecordIdsCacheKey>>,
     /// The handler behind each record that was looked up, or `None` if the record has none.
@@ -39,11 +39,11 @@ pub struct ProcessVariables {
 
 /// Looks into a program's run at its cursor.
 pub struct Debugger<'a> {
-    pub(in crate::session) run: &'a Run,
-    pub(in crate::session) frame: &'a Frame,
-    pub(in crate::session) key: RecordIdsCacheKey,
-    pub(in crate::session) cache: &'a HandlerCache,
-    pub(in crate::session) is_playing: bool,
+    pub(super) run: &'a Run,
+    pub(super) frame: &'a Frame,
+    pub(super) key: RecordIdsCacheKey,
+    pub(super) cache: &'a HandlerCache,
+    pub(super) is_playing: bool,
 }
 
 impl Debugger<'_> {

@@ -46,7 +46,7 @@ pub enum DrawCommand {
     Delete(LanePoint),
 }
 
-pub(in crate::session) struct Drawing {
+pub(super) struct Drawing {
     requests: Vec<DrawnRequest>,
     /// The names that the user has given to events.
     names: Vec<(LanePoint, String)>,
@@ -61,7 +61,7 @@ impl Drawing {
     }
 
     /// Applies a command. Returns the label for undo, or `None` if nothing has changed.
-    pub(in crate::session) fn edit(
+    pub(super) fn edit(
         &mut self,
         run: &Run,
         command: DrawCommand,
@@ -137,13 +137,13 @@ impl Drawing {
         Ok(Some(label))
     }
 
-    pub(in crate::session) fn last_arrival_us(&self) -> u64 {
+    pub(super) fn last_arrival_us(&self) -> u64 {
         let arrivals = self.requests.iter().flat_map(|drawn| &drawn.arrivals);
         arrivals.filter_map(|(_, at_us)| *at_us).max().unwrap_or(0)
     }
 
     /// The scenario of the edited run with the names at their events; `None` without names.
-    pub(in crate::session) fn with_event_names(&self, run: &Run) -> Option<Scenario> {
+    pub(super) fn with_event_names(&self, run: &Run) -> Option<Scenario> {
         if self.names.is_empty() {
             return None;
         }
@@ -163,7 +163,7 @@ impl Drawing {
 
     /// The drawing as a scenario's actions: each request, followed by one action for each of its
     /// messages that fixes the time of arrival or drops it. A held message gets no action.
-    pub(in crate::session) fn planned_actions(&self) -> Vec<PlannedAction> {
+    pub(super) fn planned_actions(&self) -> Vec<PlannedAction> {
         let mut requests = self.requests.clone();
         requests.sort_by_key(|drawn| drawn.at_us);
         let mut actions = Vec::new();

@@ -10,7 +10,7 @@ use lightcone_trace::{
 use std::ops::Range;
 
 /// Records searched after the action.
-pub(in crate::session) const EFFECT_RECORDS_MAX: u32 = 20_000;
+pub(super) const EFFECT_RECORDS_MAX: u32 = 20_000;
 
 /// The first effect of an action.
 #[derive(Clone, Debug, PartialEq)]

@@ -20,17 +20,17 @@ impl Session {
         let automatic = AutomaticRequest::of(self).filter(|automatic| !automatic.is_on)?;
         let operation = self.lab().spec().operation(automatic.operation)?;
         operation
-            .is_taken_by(self.run.role(node))
+            .is_taken_by(self.document.run.role(node))
             .then_some(operation)
     }
 
     /// Lets playback stop where the request that was just made brings something to answer.
     pub(crate) fn pause_at_delivery(&mut self, request: &RequestAction) {
-        if self.playback.is_playing()
-            && !self.playback.is_live()
+        if self.player.playback.is_playing()
+            && !self.player.playback.is_live()
             && let Some(delivery) = self.find_delivery(request)
         {
-            self.playback.await_effect(Some(delivery));
+            self.player.playback.await_effect(Some(delivery));
         }
     }
 
@@ -40,9 +40,9 @@ impl Session {
         if operation.name == request.operation.name {
             return None;
         }
-        let mut run = self.run.fork();
+        let mut run = self.document.run.fork();
         run.seek_time(run.scenario().until_us, RECORDS_MAX);
-        let reply = find_record(&run, self.run.position(), node, RecordKind::Reply)?;
+        let reply = find_record(&run, self.document.run.position(), node, RecordKind::Reply)?;
         let at_us = run.trace().record(reply).at_us;
 
         // Try the answer. If the request has brought nothing, it ends without a message.
@@ -59,7 +59,7 @@ impl Session {
             record: step_input(run.trace(), reply),
             description: format!(
                 "{} can now {}. Press Play to see what happens otherwise.",
-                self.process_name(node),
+                self.document.process_name(node),
                 answer.label
             ),
             started_playback: true,
@@ -68,25 +68,25 @@ impl Session {
 
     /// The last record of the selected delivery, if an action is its receiver's reaction to it. A
     /// time would not follow the delivery when the run is edited.
-    pub(in crate::session) fn answered_delivery(&self, action: &Action) -> Option<RecordId> {
-        let [Some(selected), None] = self.selection.selected() else {
+    pub(super) fn answered_delivery(&self, action: &Action) -> Option<RecordId> {
+        let [Some(selected), None] = self.view.selection.selected() else {
             return None;
         };
-        let record = self.run.trace().record(selected);
+        let record = self.document.run.trace().record(selected);
         let operation = self.manual_operation(record.node_id()?)?;
         let is_reaction = match action {
             Action::Request(request) => {
                 (request.node, request.operation.name) == (record.node, operation.name)
             }
             Action::Crash(node) | Action::Pause(node) => {
-                *node == record.node && !self.frame.mid_step
+                *node == record.node && !self.document.frame.mid_step
             }
             _ => false,
         };
         let is_at_cursor =
-            record.kind == RecordKind::Receive && record.at_us == self.playback.now_us();
+            record.kind == RecordKind::Receive && record.at_us == self.player.playback.now_us();
         (is_reaction && is_at_cursor && !self.is_holding())
-            .then(|| *handler_of(self.run.trace(), selected).end())
+            .then(|| *handler_of(self.document.run.trace(), selected).end())
     }
 }
 

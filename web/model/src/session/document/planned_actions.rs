@@ -49,7 +49,7 @@ pub(crate) fn action_label(run: &Run, action: &Action) -> String {
     action.plain_label(run.display_names(), &label)
 }
 
-pub(in crate::session) fn action_time_us(run: &Run, when: ActionTime) -> Option<u64> {
+pub(super) fn action_time_us(run: &Run, when: ActionTime) -> Option<u64> {
     match when {
         ActionTime::At(us) => Some(us),
         ActionTime::After(id) => (id < run.trace().len()).then(|| run.trace().record(id).at_us),
@@ -58,11 +58,11 @@ pub(in crate::session) fn action_time_us(run: &Run, when: ActionTime) -> Option<
 
 /// Prepares the actions for an edit at `from_us`. Later records and messages will be
 /// renumbered, so their ids are replaced by times and link positions.
-pub(in crate::session) fn with_stable_references(run: &Run, from_us: u64) -> Vec<PlannedAction> {
+pub(super) fn with_stable_references(run: &Run, from_us: u64) -> Vec<PlannedAction> {
     with_stable_references_where(run, |_, at_us| at_us >= from_us)
 }
 
-pub(in crate::session) fn with_stable_references_where(
+pub(super) fn with_stable_references_where(
     run: &Run,
     is_affected: impl Fn(ActionTime, u64) -> bool,
 ) -> Vec<PlannedAction> {
@@ -92,7 +92,7 @@ pub(in crate::session) fn with_stable_references_where(
     actions
 }
 
-pub(in crate::session) fn refused_actions(mut run: Run, until_us: u64) -> Vec<PlannedAction> {
+pub(super) fn refused_actions(mut run: Run, until_us: u64) -> Vec<PlannedAction> {
     let first = run.position();
     run.seek_time(until_us, EFFECT_RECORDS_MAX);
     let refusals =
@@ -134,7 +134,7 @@ pub(in crate::session) fn rebase(edited: Scenario, base: &Scenario, new: &Scenar
 }
 
 /// Makes a change of the network hold from the start.
-pub(in crate::session) fn set_network_from_start(scenario: &mut Scenario, change: LinkChange) {
+pub(super) fn set_network_from_start(scenario: &mut Scenario, change: LinkChange) {
     let network = &mut scenario.network;
     network.delay = change.delay.unwrap_or(network.delay);
     network.loss_ppm = change.loss_ppm.unwrap_or(network.loss_ppm);
@@ -149,7 +149,7 @@ pub(in crate::session) fn set_network_from_start(scenario: &mut Scenario, change
 }
 
 /// An action without the settings of the network that `change` has. `None` if nothing remains.
-pub(in crate::session) fn without_settings(action: &Action, change: LinkChange) -> Option<Action> {
+pub(super) fn without_settings(action: &Action, change: LinkChange) -> Option<Action> {
     let Action::Network(own) = *action else {
         return Some(action.clone());
     };

@@ -10,7 +10,7 @@ use lightcone_spec::Value;
 const REBUILD_RECORDS_PER_CHECK: u32 = 256;
 
 /// A run being rebuilt.
-pub(in crate::session) struct Rebuild {
+pub(super) struct Rebuild {
     run: Run,
     field: &'static str,
     value: Value,
@@ -34,16 +34,12 @@ impl Rebuild {
         }
     }
 
-    pub(in crate::session) fn has_lab_of(&self, run: &Run) -> bool {
+    pub(super) fn has_lab_of(&self, run: &Run) -> bool {
         self.run.scenario().lab == run.scenario().lab
     }
 
     /// Simulates until `should_yield` returns true. Returns whether it has caught up with `run`.
-    pub(in crate::session) fn catch_up(
-        &mut self,
-        run: &Run,
-        mut should_yield: impl FnMut() -> bool,
-    ) -> bool {
+    pub(super) fn catch_up(&mut self, run: &Run, mut should_yield: impl FnMut() -> bool) -> bool {
         let current = run.scenario();
         let rebuilt = self.run.scenario();
         if current.acts != rebuilt.acts
@@ -73,14 +69,14 @@ impl Rebuild {
     }
 
     /// Gives all branches the new value.
-    pub(in crate::session) fn finish(self, tree: &mut BranchTree) -> Run {
+    pub(super) fn finish(self, tree: &mut BranchTree) -> Run {
         tree.set_display_setting(self.field, &self.value);
         self.run
     }
 }
 
 /// The lab's display-only field and its value.
-pub(in crate::session) fn display_setting(run: &Run) -> Option<(&'static str, Value)> {
+pub(super) fn display_setting(run: &Run) -> Option<(&'static str, Value)> {
     let spec = run.scenario().lab.spec();
     let field = spec.shows?;
     Some((field, run.scenario().setup.fields.value(spec.setup, field)))

@@ -6,12 +6,11 @@
 use crate::session::RunKey;
 use lightcone_engine::Run;
 use lightcone_scenario::{Labs, Scenario};
-use lightcone_script::edit;
-use lightcone_script::{CompiledScript, Placement, ScriptError};
+use lightcone_script::{CompiledScript, Placement, ScriptError, edit};
 use std::cell::RefCell;
 use std::rc::Rc;
 
-pub(in crate::session) type Compilation = Result<Rc<CompiledScript>, ScriptError>;
+pub(super) type Compilation = Result<Rc<CompiledScript>, ScriptError>;
 
 #[derive(Default)]
 pub(crate) struct ScriptState {
@@ -27,23 +26,23 @@ pub(crate) struct ScriptState {
 }
 
 impl ScriptState {
-    pub(in crate::session) fn compiled(&self, labs: Labs, run: &Run, key: RunKey) -> Compilation {
+    pub(super) fn compiled(&self, labs: Labs, run: &Run, key: RunKey) -> Compilation {
         let mut cache = self.cache.borrow_mut();
         cache.take_if(|(cached, _)| *cached != key);
         let compile = || (key, edit::script_of(labs, run.scenario()).map(Rc::new));
         cache.get_or_insert_with(compile).1.clone()
     }
 
-    pub(in crate::session) fn is_synced(&self, key: RunKey) -> bool {
+    pub(super) fn is_synced(&self, key: RunKey) -> bool {
         self.synced == Some(key)
     }
 
     /// Whether the last edit of the text gave this run.
-    pub(in crate::session) fn has_produced(&self, key: RunKey) -> bool {
+    pub(super) fn has_produced(&self, key: RunKey) -> bool {
         self.edited == Some(key)
     }
 
-    pub(in crate::session) fn set_edited(&mut self, key: RunKey, compiled: CompiledScript) {
+    pub(super) fn set_edited(&mut self, key: RunKey, compiled: CompiledScript) {
         self.cache.replace(Some((key, Ok(Rc::new(compiled)))));
         self.synced = Some(key);
         self.edited = Some(key);
@@ -66,7 +65,7 @@ impl ScriptState {
         true
     }
 
-    pub(in crate::session) fn set_dropped(&mut self, dropped: Vec<String>) {
+    pub(super) fn set_dropped(&mut self, dropped: Vec<String>) {
         self.dropped = dropped;
     }
 
@@ -78,7 +77,7 @@ impl ScriptState {
         std::mem::take(&mut self.dropped)
     }
 
-    pub(in crate::session) fn set_problem(&mut self, problem: Option<String>) {
+    pub(super) fn set_problem(&mut self, problem: Option<String>) {
         self.problem = problem;
     }
 
@@ -89,7 +88,7 @@ impl ScriptState {
 
 /// Compiles the script for other settings, so that its order still holds. Also returns the
 /// commands that had to go.
-pub(in crate::session) fn recompiled(labs: Labs, scenario: Scenario) -> (Scenario, Vec<String>) {
+pub(super) fn recompiled(labs: Labs, scenario: Scenario) -> (Scenario, Vec<String>) {
     let edited = scenario
         .last_script()
         .and_then(|_| edit::compile_possible(labs, &scenario).ok());
@@ -99,10 +98,7 @@ pub(in crate::session) fn recompiled(labs: Labs, scenario: Scenario) -> (Scenari
 }
 
 /// The command at a byte of the script, or else the last one on its line.
-pub(in crate::session) fn placement_at(
-    script: &CompiledScript,
-    offset: usize,
-) -> Option<&Placement> {
+pub(super) fn placement_at(script: &CompiledScript, offset: usize) -> Option<&Placement> {
     let line = 1 + script
         .text()
         .bytes()

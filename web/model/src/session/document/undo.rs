@@ -61,7 +61,7 @@ impl UndoHistory {
     }
 
     /// Adds a guide's change to the last step, if that is a guide's too. Returns whether it is.
-    pub(in crate::session) fn extend_guide_step(&mut self) -> bool {
+    pub(super) fn extend_guide_step(&mut self) -> bool {
         let is_by_guide = self.undo.last().is_some_and(|last| last.is_by_guide);
         if is_by_guide {
             self.redo.clear();
@@ -103,7 +103,7 @@ fn exchange(
 
 /// Cached runs of the branches that are not shown, oldest first.
 #[derive(Default)]
-pub(in crate::session) struct RunCache(Vec<(BranchId, Run)>);
+pub(super) struct RunCache(Vec<(BranchId, Run)>);
 
 impl RunCache {
     pub(in crate::session) fn insert(&mut self, id: BranchId, run: Run) {
@@ -115,7 +115,7 @@ impl RunCache {
     }
 
     /// A branch's run: from the cache if up to date, else rebuilt.
-    pub(in crate::session) fn take_or_rebuild(&mut self, branch: &Branch) -> Run {
+    pub(super) fn take_or_rebuild(&mut self, branch: &Branch) -> Run {
         let is_up_to_date = |run: &Run| {
             run.trace().len() == branch.simulated_records && *run.scenario() == *branch.scenario
         };

@@ -5,11 +5,10 @@
 
 use super::live_speed::{LiveSpeed, mean_delay_us, running_timeouts_us};
 use super::traffic::TrafficState;
-use crate::session::Session;
+use crate::session::{LiveCommand, Player, Session};
 use lightcone_diagram::{Axis, DetailLevel};
 use lightcone_engine::story::Story;
 use lightcone_spec::TIME_US_MAX;
-use lightcone_trace::RecordId;
 
 /// A live run pauses where its steps would end.
 pub const LIVE_RECORDS_MAX: u32 = Story::RECORDS_MAX;
@@ -25,129 +24,136 @@ pub(in crate::session) struct LiveState {
     pub has_started: bool,
     /// Whether the user began to hold messages while it was live.
     pub is_held: bool,
-    pub traffic: TrafficState,
+    pub(super) traffic: TrafficState,
+}
+
+impl Player {
+    pub fn has_been_live(&self) -> bool {
+        self.live.has_started
+    }
 }
 
 impl Session {
+    pub fn handle_live_command(&mut self, command: LiveCommand) {
+        match command {
+            LiveCommand::Settle => self.settle(),
+            LiveCommand::KeepRunning => self.keep_running(),
+            LiveCommand::SendRequests(is_on) => self.set_sending_requests(is_on),
+            LiveCommand::RestartTraffic => self.restart_traffic(),
+        }
+    }
+
     /// Whether the run has ended, and time could pass.
     pub fn can_keep_running(&self) -> bool {
-        let has_ended = self.playback.view_us() >= self.end_us()
-            && self.run.position() == self.run.trace().len();
+        let has_ended = self.player.playback.view_us() >= self.end_us()
+            && self.run().position() == self.run().trace().len();
         // A violation stops a live run just before its last records.
-        let is_interrupted = self.live.has_started && self.is_at_end();
-        let is_directed = self.is_holding() || self.is_drawing() || self.overview.has_guide();
-        (has_ended || is_interrupted) && !self.playback.is_playing() && !is_directed
+        let is_interrupted = self.player.live.has_started && self.is_at_end();
+        let is_directed = self.is_holding() || self.is_drawing() || self.player.has_guide();
+        (has_ended || is_interrupted) && !self.player.playback.is_playing() && !is_directed
     }
 
     /// Plays what is left of the run, and then goes on until the user pauses.
     pub(crate) fn keep_running(&mut self) {
-        if self.playback.is_live() || self.is_holding() {
+        if self.player.playback.is_live() || self.is_holding() {
             return;
         }
         self.push_undo_step("keep running".into());
         // A violation that the user has jumped over must not pull the run back.
-        let last_passed = self.run.position().checked_sub(1);
-        self.playback.set_last_violation_stop(last_passed);
-        if self.detail.level() == DetailLevel::Overview {
-            self.detail.choose_level(Some(DetailLevel::Automatic));
+        let last_passed = self.run().position().checked_sub(1);
+        self.player.playback.set_last_violation_stop(last_passed);
+        if self.view.detail.level() == DetailLevel::Overview {
+            self.view.detail.choose_level(Some(DetailLevel::Automatic));
         }
-        if !self.live.has_started && self.comparison.is_none() {
-            self.viewport.set_axis(Axis::Story);
+        if !self.player.live.has_started && self.document.comparison().is_none() {
+            self.view.viewport.set_axis(Axis::Story);
         }
-        if !self.run.scenario().effective_steps().is_empty() {
-            self.add_automatic_steps_from(self.end_us() as u64);
+        if !self.run().scenario().effective_steps().is_empty() {
+            self.document.add_automatic_steps_from(self.end_us() as u64);
         }
         self.resume_live();
     }
 
     /// Resumes live playback, for example after an action that paused it to go back in time.
     pub(crate) fn resume_live(&mut self) {
-        self.live.is_held = self.is_holding();
-        if !self.live.is_held {
-            self.live.has_started = true;
-            self.drawing = false;
-            self.viewport.follow_cursor();
-            self.play_story();
-            self.playback.go_live();
+        self.player.live.is_held = self.is_holding();
+        if !self.player.live.is_held {
+            self.player.live.has_started = true;
+            self.view.stop_drawing();
+            self.view.viewport.follow_cursor();
+            self.viewer().play_story();
+            self.player.playback.go_live();
         }
     }
 
     /// Whether the run is live, or will be again once messages are no longer held.
     pub(crate) fn stays_live(&self) -> bool {
-        self.playback.is_live() || (self.live.is_held && self.is_holding())
-    }
-
-    pub fn has_been_live(&self) -> bool {
-        self.live.has_started
+        self.player.playback.is_live() || (self.player.live.is_held && self.is_holding())
     }
 
     /// Whether an action leaves time where it is. That is so in the pause of a live run or of a
     /// presentation, so that one can ask what happens next, or make two faults at once.
     pub fn stands_still(&self) -> bool {
-        let is_pause = !self.playback.is_playing() && !self.is_holding();
-        let is_by_user = !self.is_guide_acting && !self.is_script_acting;
-        (self.live.has_started || self.is_presented()) && is_pause && is_by_user
+        let is_pause = !self.player.playback.is_playing() && !self.is_holding();
+        self.playback_rules().is_directed_live && is_pause && self.document.is_user_acting()
     }
 
     /// Whether playback is live, and has passed all that was planned.
     pub fn is_growing(&self) -> bool {
-        self.playback.is_live() && self.playback.now_us() >= self.run.scenario().until_us
-    }
-
-    /// The latest record before the cursor that is more than a heartbeat.
-    pub fn latest_news(&self) -> Option<RecordId> {
-        self.index.last_in_foreground(self.run.position())
+        self.player.playback.is_live()
+            && self.player.playback.now_us() >= self.run().scenario().until_us
     }
 
     pub(crate) fn is_at_live_limit(&self) -> bool {
-        self.run.position() >= LIVE_RECORDS_MAX || self.playback.now_us() >= TIME_US_MAX
+        self.run().position() >= LIVE_RECORDS_MAX || self.player.playback.now_us() >= TIME_US_MAX
     }
 
     /// Whether a live run stands still until the user acts.
     pub fn awaits_action(&self) -> bool {
         self.is_growing()
-            && !self.sends_requests()
+            && !self.player.sends_requests()
             && self
                 .rest_us()
-                .is_some_and(|us| self.playback.now_us() >= us)
-            && !self.viewport.is_gliding()
+                .is_some_and(|us| self.player.playback.now_us() >= us)
+            && !self.view.viewport.is_gliding()
     }
 
     /// The time at which the clock stops, if nothing is pending.
     fn rest_us(&self) -> Option<u64> {
-        if !self.frame.in_flight.is_empty() || running_timeouts_us(&self.frame).next().is_some() {
+        if !self.frame().in_flight.is_empty() || running_timeouts_us(self.frame()).next().is_some()
+        {
             return None;
         }
         // An undelivered message counts as pending even if its sender is down and cannot resend it.
-        let is_idle = !self.run.has_pending_events() || self.run.fork().next_us().is_none();
-        is_idle.then(|| self.run.trace().last_us() + REST_DELAYS * mean_delay_us(&self.run))
+        let is_idle = !self.run().has_pending_events() || self.run().fork().next_us().is_none();
+        is_idle.then(|| self.run().trace().last_us() + REST_DELAYS * mean_delay_us(self.run()))
     }
 
     /// The time to play to after `seconds` of real time, if what comes next is not known.
-    pub(in crate::session) fn next_live_target_us(&mut self, seconds: f64) -> f64 {
+    pub(super) fn next_live_target_us(&mut self, seconds: f64) -> f64 {
         // A run that has an end plays up to it, even through a silence.
         let limit_us = if self.is_growing() {
             let stop_us = self.next_traffic_us().or_else(|| self.rest_us());
             stop_us.unwrap_or(u64::MAX).min(TIME_US_MAX) as f64
         } else {
-            self.playback_end_us()
+            self.document.playback_end_us()
         };
 
-        let now_us = self.playback.view_us();
-        let pace = self.playback.pace().min(PACE_MAX);
-        let speed = LiveSpeed::at(&self.run, &self.index, &self.frame, now_us);
+        let now_us = self.player.playback.view_us();
+        let pace = self.player.playback.pace().min(PACE_MAX);
+        let speed = LiveSpeed::at(self.run(), self.index(), self.frame(), now_us);
         let target_us = (now_us + seconds * pace * speed.us_per_s)
             .min(limit_us)
             .max(now_us);
-        if !speed.is_hurrying || !self.playback.is_watchable() {
+        if !speed.is_hurrying || !self.player.playback.is_watchable() {
             return target_us;
         }
 
         // Stop at the next record. At this speed, one frame could otherwise cover a message's whole
         // flight.
-        let has_event = !self.run.seek_time(target_us as u64, 1);
+        let has_event = !self.viewer().cursor().seek_time(target_us as u64, 1);
         if has_event {
-            now_us.max(self.run.now_us() as f64)
+            now_us.max(self.run().now_us() as f64)
         } else {
             target_us
         }
@@ -155,14 +161,14 @@ impl Session {
 
     /// Makes the time that has passed part of the scenario.
     pub(in crate::session) fn grow(&mut self, seconds: f64) {
-        self.run.extend(self.playback.now_us());
+        self.document.grow(self.player.playback.now_us());
         if self.is_at_live_limit() {
-            self.playback.pause();
+            self.player.playback.pause();
         }
-        if self.playback.is_playing() {
-            self.send_request_if_due(seconds * self.playback.pace().min(PACE_MAX));
+        if self.player.playback.is_playing() {
+            self.send_request_if_due(seconds * self.player.playback.pace().min(PACE_MAX));
         }
-        self.update_framing();
-        self.viewport.glide(seconds);
+        self.viewer().update_framing();
+        self.view.viewport.glide(seconds);
     }
 }

@@ -16,7 +16,7 @@ const SILENCE_GROWTH: f64 = 3.0;
 /// Even a network without delay needs a speed.
 const DELAY_US_MIN: u64 = 1_000;
 
-pub(in crate::session) struct LiveSpeed {
+pub(super) struct LiveSpeed {
     pub us_per_s: f64,
     /// Whether it is too fast to watch an ordinary message.
     pub is_hurrying: bool,
@@ -57,7 +57,7 @@ impl LiveSpeed {
     }
 }
 
-pub(in crate::session) fn mean_delay_us(run: &Run) -> u64 {
+pub(super) fn mean_delay_us(run: &Run) -> u64 {
     run.mean_delay_us().max(DELAY_US_MIN)
 }
 
@@ -72,11 +72,7 @@ pub(in crate::session) fn running_timeouts_us(frame: &Frame) -> impl Iterator<It
         .map(|timer| timer.due_us.saturating_sub(timer.armed_us))
 }
 
-pub(in crate::session) fn has_drawn_message_in_transit(
-    run: &Run,
-    index: &DiagramIndex,
-    frame: &Frame,
-) -> bool {
+pub(super) fn has_drawn_message_in_transit(run: &Run, index: &DiagramIndex, frame: &Frame) -> bool {
     frame
         .in_flight
         .iter()

@@ -37,7 +37,7 @@ pub(in crate::session) const SPEEDS: [f64; 11] = [
 ];
 
 /// What lies ahead of playback.
-pub(in crate::session) struct Course<'a> {
+pub(super) struct Course<'a> {
     pub until_us: f64,
     /// When the last message in transit arrives.
     pub last_arrival_us: Option<u64>,
@@ -105,7 +105,7 @@ impl Playback {
     }
 
     /// Each violation stops playback only once.
-    pub(in crate::session) fn should_stop_at(&self, violation: RecordId) -> bool {
+    pub(super) fn should_stop_at(&self, violation: RecordId) -> bool {
         self.last_violation_stop.is_none_or(|last| violation > last)
     }
 
@@ -114,7 +114,7 @@ impl Playback {
         self.last_violation_stop = self.last_violation_stop.map(|id| id.min(last_passed));
     }
 
-    pub(in crate::session) fn reached_effect(&self) -> Option<&FirstEffect> {
+    pub(super) fn reached_effect(&self) -> Option<&FirstEffect> {
         self.awaited_effect
             .as_ref()
             .filter(|effect| self.view_us >= effect.at_us as f64)
@@ -159,7 +159,7 @@ impl Playback {
         self.is_live
     }
 
-    pub(in crate::session) fn go_live(&mut self) {
+    pub(super) fn go_live(&mut self) {
         self.playing = true;
         self.is_live = true;
     }
@@ -208,7 +208,7 @@ impl Playback {
         self.rest_s = 0.0;
     }
 
-    pub(in crate::session) fn play_without_rests(&mut self) {
+    pub(super) fn play_without_rests(&mut self) {
         self.playing = true;
         self.tells_story = false;
     }
@@ -227,7 +227,7 @@ impl Playback {
     }
 
     /// Gives up the awaited effect and the long seek.
-    pub(in crate::session) fn forget_targets(&mut self) {
+    pub(super) fn forget_targets(&mut self) {
         self.awaited_effect = None;
         self.long_seek_target_us = None;
     }
@@ -237,7 +237,7 @@ impl Playback {
     }
 
     /// The time to play to after `seconds` of real time, without passing a step, a stop or the end.
-    pub(in crate::session) fn next_target_us(&mut self, seconds: f64, course: &Course) -> f64 {
+    pub(super) fn next_target_us(&mut self, seconds: f64, course: &Course) -> f64 {
         let now_us = self.view_us;
         let until_us = course.until_us;
 

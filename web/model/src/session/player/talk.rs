@@ -1,14 +1,13 @@
 //! What a presented run does differently: it keeps its future to itself, and returns to the talk
 //! after a detour.
 
-use super::live::LiveState;
-use crate::session::Session;
 use crate::session::document::undo::UndoStep;
+use crate::session::{Player, Session};
 use lightcone_scenario::Scenario;
 use lightcone_trace::{Action, ActionTime, PlannedAction};
 
 /// A presented run as the speaker has prepared it, and the last place at which it was unchanged.
-pub(in crate::session) struct Talk {
+pub(super) struct Talk {
     bookmark: UndoStep,
     prepared: Scenario,
     title: String,
@@ -22,72 +21,99 @@ impl Talk {
     }
 }
 
+/// How playback behaves. Outside this file, the stage differs from the page only in these rules.
+#[derive(Clone, Copy)]
+pub(in crate::session) struct PlaybackRules {
+    /// The user directs the run as it happens. An action in a pause then leaves time where it is,
+    /// and a finished example goes on with the next action.
+    pub is_directed_live: bool,
+    /// A presentation's step plays through a violation, so Play stops at it again.
+    pub repeats_stops: bool,
+    /// The diagram must not give away later steps, even after a rehearsal. The forecast then keeps
+    /// the axis and the steps as they are.
+    pub hides_future: bool,
+    /// The class has to follow each message of what the speaker improvises.
+    pub follows_each_message: bool,
+}
+
+impl Player {
+    fn is_presented(&self) -> bool {
+        self.talk.is_some()
+    }
+}
+
 impl Session {
-    pub(crate) fn set_presented(&mut self, is_presented: bool) {
-        self.talk = is_presented.then(|| self.talk_at_cursor());
-        self.playback.forget_stops_from(self.run.position());
-        self.on_cursor_moved();
+    pub(in crate::session) fn playback_rules(&self) -> PlaybackRules {
+        let is_presented = self.player.is_presented();
+        let is_live = self.player.has_been_live();
+        let is_talk = is_presented && !is_live && !self.player.has_guide();
+        PlaybackRules {
+            is_directed_live: is_presented || is_live,
+            repeats_stops: is_presented,
+            hides_future: is_talk
+                && self.document.comparison().is_none()
+                && self.view.has_forecast(),
+            follows_each_message: self.improvised_from_us().is_some(),
+        }
     }
 
-    pub(in crate::session) fn is_presented(&self) -> bool {
-        self.talk.is_some()
+    pub(crate) fn set_presented(&mut self, is_presented: bool) {
+        self.player.talk = is_presented.then(|| self.talk_at_cursor());
+        self.player
+            .playback
+            .forget_stops_from(self.run().position());
+        self.viewer().on_cursor_moved();
     }
 
     fn talk_at_cursor(&mut self) -> Talk {
         Talk {
             bookmark: self.capture_undo_step(String::new()),
-            prepared: self.run.scenario().clone(),
+            prepared: self.run().scenario().clone(),
             title: self.shown_title(),
-            was_live: self.live.has_started,
+            was_live: self.player.live.has_started,
         }
     }
 
     /// Takes the open run as the prepared one, if a run is presented.
     pub(crate) fn restart_talk(&mut self) {
-        if self.is_presented() {
-            self.talk = Some(self.talk_at_cursor());
+        if self.player.is_presented() {
+            self.player.talk = Some(self.talk_at_cursor());
         }
     }
 
     /// Call this before each command that may begin a detour.
     pub(crate) fn move_bookmark(&mut self) {
-        if !self.live.has_started && !self.is_on_detour() {
+        if !self.player.live.has_started && !self.is_on_detour() {
             self.restart_talk();
         }
     }
 
-    /// The talk, if the speaker has changed its run. A guide has its own way back.
-    fn interrupted_talk(&self) -> Option<&Talk> {
-        let talk = self.talk.as_ref()?;
-        let is_changed = self.live.has_started || *self.run.scenario() != talk.prepared;
-        (is_changed && !talk.was_live && !self.overview.has_guide()).then_some(talk)
+    /// The talk, if the speaker is on a detour from it: its run has been changed, or has gone live.
+    /// A guide has its own way back.
+    fn detour(&self) -> Option<&Talk> {
+        let talk = self.player.talk.as_ref()?;
+        let is_changed = self.player.live.has_started || *self.run().scenario() != talk.prepared;
+        (is_changed && !talk.was_live && !self.player.has_guide()).then_some(talk)
     }
 
     pub fn is_on_detour(&self) -> bool {
-        self.interrupted_talk().is_some()
+        self.detour().is_some()
     }
 
     /// A detour keeps the title of the talk, because its own would give away how it ends.
     pub fn stage_title(&self) -> String {
-        let talk = self.interrupted_talk();
+        let talk = self.detour();
         talk.map_or_else(|| self.shown_title(), |talk| talk.title.clone())
-    }
-
-    /// Whether the diagram must not give away later steps, even after a rehearsal. The forecast
-    /// then keeps the axis and the steps as they are.
-    pub(in crate::session) fn hides_later_steps(&self) -> bool {
-        let is_talk = self.is_presented() && !self.live.has_started && !self.overview.has_guide();
-        is_talk && self.comparison.is_none() && self.forecast.is_some()
     }
 
     /// The time from which a presented run is not what the speaker has prepared.
     pub(crate) fn improvised_from_us(&self) -> Option<u64> {
-        if self.is_presented() && self.live.has_started {
+        if self.player.is_presented() && self.player.live.has_started {
             return Some(0);
         }
-        let talk = self.interrupted_talk()?;
-        let trace = self.run.trace();
-        let actions = self.run.scenario().acts.iter();
+        let talk = self.detour()?;
+        let trace = self.run().trace();
+        let actions = self.run().scenario().acts.iter();
         let times_us = actions
             .filter(|action| talk.is_improvised(action))
             .filter_map(|action| match action.when {
@@ -101,30 +127,30 @@ impl Session {
     /// abandoned attempt, and all of them once the speaker makes the requests. After a fault the
     /// prepared ones stay, since they show what the fault changes.
     pub(in crate::session) fn drop_unwanted_actions(&mut self, actions: &[Action]) {
-        let is_by_speaker = !self.overview.has_guide() && !self.is_script_acting;
-        let (Some(talk), true) = (&self.talk, is_by_speaker) else {
+        let is_by_speaker = !self.player.has_guide() && !self.document.is_script_acting();
+        let (Some(talk), true) = (&self.player.talk, is_by_speaker) else {
             return;
         };
         let is_request = |action: &Action| matches!(action, Action::Request(_));
         let takes_over = actions.iter().any(is_request);
-        let planned = &self.run.scenario().acts;
-        let mut later = self.run.planned_action_indices();
+        let planned = &self.run().scenario().acts;
+        let mut later = self.run().planned_action_indices();
         later.retain(|&index| takes_over || talk.is_improvised(&planned[index]));
         if !later.is_empty() {
-            self.run.remove_planned_actions(&later);
+            self.document.remove_planned_actions(&later);
         }
     }
 
     /// Undo leads back to the detour.
     pub(crate) fn return_to_talk(&mut self) {
-        let Some(bookmark) = self.interrupted_talk().map(|talk| talk.bookmark.clone()) else {
+        let Some(bookmark) = self.detour().map(|talk| talk.bookmark.clone()) else {
             return;
         };
         self.push_undo_step("return to the talk".into());
-        self.live = LiveState::default();
+        self.player.forget_live_state();
         // A live run has changed the axis and the level of detail.
         let view_settings = bookmark.view_settings.clone();
         self.restore_undo_step(bookmark);
-        let _ = self.apply_view_settings(&view_settings);
+        let _ = self.viewer().apply_view_settings(&view_settings);
     }
 }

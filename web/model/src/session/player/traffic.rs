@@ -6,7 +6,7 @@
 mod plan;
 
 use super::live_speed::has_drawn_message_in_transit;
-use crate::session::Session;
+use crate::session::{Player, Session};
 use lightcone_scenario::Scenario;
 use lightcone_trace::Action;
 use plan::{Plan, TimedAction, next_plan};
@@ -40,7 +40,7 @@ impl TrafficHalt {
 }
 
 #[derive(Clone, Default)]
-pub(in crate::session) struct TrafficState {
+pub(super) struct TrafficState {
     is_on: bool,
     /// The turn of the next pattern.
     turn: usize,
@@ -62,13 +62,15 @@ struct RunVersion {
     action_count: usize,
 }
 
-impl Session {
+impl Player {
     pub fn sends_requests(&self) -> bool {
         self.live.traffic.is_on
     }
+}
 
+impl Session {
     pub fn traffic_halt(&self) -> Option<TrafficHalt> {
-        let traffic = &self.live.traffic;
+        let traffic = &self.player.live.traffic;
         if traffic.planned_for == self.run_version() {
             traffic.halt
         } else {
@@ -77,9 +79,9 @@ impl Session {
     }
 
     pub(in crate::session) fn set_sending_requests(&mut self, is_on: bool) {
-        self.live.traffic = TrafficState {
+        self.player.live.traffic = TrafficState {
             is_on,
-            turn: self.live.traffic.turn,
+            turn: self.player.live.traffic.turn,
             // The first pattern needs no pause.
             waited_s: PAUSE_S,
             quiet_s: PAUSE_S,
@@ -92,8 +94,8 @@ impl Session {
 
     /// Replaces the run by a live one with the same settings and only generated requests. The
     /// patterns go on, so that it differs from the last fresh run.
-    pub(in crate::session) fn restart_traffic(&mut self) {
-        let current = self.run.scenario();
+    pub(super) fn restart_traffic(&mut self) {
+        let current = self.run().scenario();
         let mut scenario = Scenario {
             seed: current.seed,
             setup: current.setup.clone(),
@@ -110,51 +112,52 @@ impl Session {
         }
 
         let mut next = self.restarted_with(scenario);
-        next.live.traffic.turn = self.live.traffic.turn;
+        next.player.live.traffic.turn = self.player.live.traffic.turn;
         next.resume_live();
         next.set_sending_requests(true);
         self.replace(next, "start a fresh run".into());
     }
 
     /// The time of the current pattern's next action. The user's own action ends a pattern.
-    pub(in crate::session) fn next_traffic_us(&self) -> Option<u64> {
-        let traffic = &self.live.traffic;
+    pub(super) fn next_traffic_us(&self) -> Option<u64> {
+        let traffic = &self.player.live.traffic;
         let at_us = traffic.remaining.first()?.at_us;
-        let is_valid = traffic.planned_for == self.run_version() && at_us >= self.playback.now_us();
+        let is_valid =
+            traffic.planned_for == self.run_version() && at_us >= self.player.playback.now_us();
         is_valid.then_some(at_us)
     }
 
     /// Continues the current pattern, or starts the next once the last one has played out.
-    pub(in crate::session) fn send_request_if_due(&mut self, seconds: f64) {
-        if !self.sends_requests() {
+    pub(super) fn send_request_if_due(&mut self, seconds: f64) {
+        if !self.player.sends_requests() {
             return;
         }
         if self.next_traffic_us().is_none() {
-            self.live.traffic.remaining.clear();
+            self.player.live.traffic.remaining.clear();
             if self.has_waited_for_pattern(seconds) {
                 self.plan_pattern();
             }
         }
-        if self.next_traffic_us() == Some(self.playback.now_us()) {
+        if self.next_traffic_us() == Some(self.player.playback.now_us()) {
             self.perform_due_actions();
         }
     }
 
     fn run_version(&self) -> RunVersion {
         RunVersion {
-            generation: self.run_generation,
-            action_count: self.run.scenario().acts.len(),
+            generation: self.document.scenario_cache_key().run_generation,
+            action_count: self.run().scenario().acts.len(),
         }
     }
 
     fn has_waited_for_pattern(&mut self, seconds: f64) -> bool {
         let is_busy = if self.lab().script_profile().has_sequential_requests {
-            self.run.has_pending_events()
+            self.run().has_pending_events()
         } else {
-            has_drawn_message_in_transit(&self.run, &self.index, &self.frame)
+            has_drawn_message_in_transit(self.run(), self.index(), self.frame())
         };
 
-        let traffic = &mut self.live.traffic;
+        let traffic = &mut self.player.live.traffic;
         traffic.waited_s += seconds;
         traffic.quiet_s = if is_busy {
             0.0
@@ -165,9 +168,9 @@ impl Session {
     }
 
     fn plan_pattern(&mut self) {
-        let plan = next_plan(self, self.live.traffic.turn);
+        let plan = next_plan(self, self.player.live.traffic.turn);
         let version = self.run_version();
-        let traffic = &mut self.live.traffic;
+        let traffic = &mut self.player.live.traffic;
         traffic.planned_for = version;
         traffic.waited_s = 0.0;
         traffic.halt = None;
@@ -188,17 +191,16 @@ impl Session {
 
     /// They are ordinary actions, but get no undo step.
     fn perform_due_actions(&mut self) {
-        let now_us = self.playback.now_us();
-        self.forget_future();
-        let remaining = &mut self.live.traffic.remaining;
+        let now_us = self.player.playback.now_us();
+        self.viewer().forget_future();
+        let remaining = &mut self.player.live.traffic.remaining;
         let due_count = remaining.partition_point(|timed| timed.at_us <= now_us);
         for timed in remaining.drain(..due_count) {
-            self.run.apply_action(timed.action, now_us);
-            self.run.seek_time(now_us, u32::MAX);
+            self.document.apply_generated_action(timed.action, now_us);
         }
-        self.live.traffic.planned_for = self.run_version();
+        self.player.live.traffic.planned_for = self.run_version();
         self.after_action();
-        self.on_cursor_moved();
-        self.stop_at_violation();
+        self.viewer().on_cursor_moved();
+        self.viewer().stop_at_violation();
     }
 }

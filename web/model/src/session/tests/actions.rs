@@ -1,40 +1,40 @@
 //! Acting in the past.
 
 use crate::session::{Session, default_session};
-use lightcone_labs as labs;
-use lightcone_labs::BUILT_IN;
+use lightcone_labs::{self as labs, BUILT_IN};
 use lightcone_trace::{Action, MessageChange, RecordKind};
 
 /// Crashes P2 at the end of the first scenario, restarts it, and goes back to before that.
 fn crashed_and_rewound() -> (Session, u32) {
     let mut session = default_session();
-    session.playback.pause();
-    session.seek_time(session.end_us());
-    let end = session.run.position();
+    session.player.playback.pause();
+    session.viewer().seek_end();
+    let end = session.run().position();
     session.apply_action(Action::Crash(1));
     session.apply_action(Action::Restart(1));
-    assert_eq!(session.tree.branches().len(), 1);
-    session.seek_event(end - 1);
+    assert_eq!(session.document.tree().branches().len(), 1);
+    session.viewer().seek_event(end - 1);
     (session, end)
 }
 
 fn count_crashes(session: &mut Session) -> usize {
-    session.seek_time(session.end_us() + 1e6);
-    let trace = session.run.trace();
+    let at_us = session.end_us() + 1e6;
+    session.viewer().seek_time(at_us);
+    let trace = session.run().trace();
     trace.ids_of(lightcone_trace::RecordKind::Crash).count()
 }
 
 #[test]
 fn the_api_acting_in_the_past_leaves_later_user_actions_in_the_old_branch() {
     let (mut session, _) = crashed_and_rewound();
-    let planned = session.run.scenario().acts.len();
+    let planned = session.run().scenario().acts.len();
     session
         .apply_action_json(r#"{"crash":{"node":"P3"}}"#)
         .expect("the action is valid");
     assert_eq!(
         (
-            session.tree.branches().len(),
-            session.run.scenario().acts.len()
+            session.document.tree().branches().len(),
+            session.run().scenario().acts.len()
         ),
         (2, planned - 1)
     );
@@ -43,6 +43,7 @@ fn the_api_acting_in_the_past_leaves_later_user_actions_in_the_old_branch() {
     assert_eq!(count_crashes(&mut session), 1, "the old future has its own");
     assert_eq!(
         session
+            .document
             .action_rows()
             .iter()
             .filter(|row| row.is_user_added)
@@ -55,12 +56,12 @@ fn the_api_acting_in_the_past_leaves_later_user_actions_in_the_old_branch() {
 fn dropping_a_past_message_keeps_the_other_actions() {
     let (mut session, end) = crashed_and_rewound();
     // One action that waits for a record, too.
-    session.seek_event(end - 2);
+    session.viewer().seek_event(end - 2);
     session.apply_action(Action::Pause(0));
-    let planned = session.run.scenario().acts.len();
+    let planned = session.run().scenario().acts.len();
     let message = 0;
     session.change_sent_message(message, lightcone_trace::MessageChange::Drop);
-    let rows = session.action_rows();
+    let rows = session.document.action_rows();
     assert_eq!(rows.len(), planned + 1);
     assert_eq!(
         rows.iter().filter(|row| row.is_user_added).count(),
@@ -76,18 +77,18 @@ fn dropping_a_past_message_keeps_the_other_actions() {
 /// The first scenario, fully simulated, with the cursor at `at_us`.
 fn session_rewound_to(at_us: f64) -> Session {
     let mut s = default_session();
-    s.seek_time(1e6);
-    s.seek_time(at_us);
-    s.playback.pause();
+    s.viewer().seek_time(1e6);
+    s.viewer().seek_time(at_us);
+    s.player.playback.pause();
     s
 }
 
 fn play_to_effect(s: &mut Session) -> Option<String> {
-    assert!(s.playback.is_playing(), "it plays on by itself");
-    while s.playback.is_playing() {
+    assert!(s.player.playback.is_playing(), "it plays on by itself");
+    while s.player.playback.is_playing() {
         s.tick(0.016);
     }
-    s.playback.take_effect_description()
+    s.player.playback.take_effect_description()
 }
 
 #[test]
@@ -99,28 +100,29 @@ fn an_action_in_the_past_plays_to_its_first_effect() {
     let due_us = s.run().trace().message(message).due_us;
     s.change_sent_message(message, MessageChange::Drop);
     let description = play_to_effect(&mut s).expect("the action has an effect");
-    assert_eq!(s.playback.now_us(), due_us);
+    assert_eq!(s.player.playback.now_us(), due_us);
     assert!(
         description.starts_with("No longer happens"),
         "{description}"
     );
     assert!(
-        s.tree()
+        s.document
+            .tree()
             .current()
             .name
             .contains(&s.run().message_label(message)),
         "{}",
-        s.tree().current().name
+        s.document.tree().current().name
     );
 
     let mut s = session_rewound_to(20_000.0);
     s.change_sent_message(message, MessageChange::DeliverIn(90_000));
     play_to_effect(&mut s).expect("the delayed message arrives");
     assert_eq!(
-        s.playback.now_us(),
+        s.player.playback.now_us(),
         s.run().trace().message(message).sent_us + 90_000
     );
-    let selected = s.selection.selected()[0].expect("the arrival is selected");
+    let selected = s.view.selection.selected()[0].expect("the arrival is selected");
     assert_eq!(
         (
             s.run().trace().record(selected).kind,
@@ -141,20 +143,20 @@ fn an_action_in_the_past_plays_to_its_first_effect() {
 #[test]
 fn no_effect_is_awaited_at_the_latest_event_or_after_stepping() {
     let mut s = default_session();
-    s.seek_time(20_000.0);
-    s.playback.pause();
+    s.viewer().seek_time(20_000.0);
+    s.player.playback.pause();
     s.apply_action_json(r#"{"crash":{"node":"P2"}}"#)
         .expect("the action is valid");
-    assert!(!s.playback.is_playing() && !awaits_effect(&mut s));
+    assert!(!s.player.playback.is_playing() && !awaits_effect(&mut s));
     let mut s = session_rewound_to(20_000.0);
     s.apply_action_json(r#"{"crash":{"node":"P2"}}"#)
         .expect("the action is valid");
-    assert!(s.playback.is_playing() && awaits_effect(&mut s));
-    s.step(true);
-    assert!(!s.playback.is_playing() && !awaits_effect(&mut s));
+    assert!(s.player.playback.is_playing() && awaits_effect(&mut s));
+    s.viewer().step(true);
+    assert!(!s.player.playback.is_playing() && !awaits_effect(&mut s));
     // An effect awaited in one branch must not stop another.
     let mut s = session_rewound_to(20_000.0);
-    let main = s.tree().current().id;
+    let main = s.document.tree().current().id;
     s.apply_action_json(r#"{"crash":{"node":"P2"}}"#)
         .expect("the action is valid");
     assert!(awaits_effect(&mut s));
@@ -170,10 +172,10 @@ fn a_crash_in_the_middle_has_an_effect_in_every_lab() {
             labs::parse(&lab.spec().scenarios[0].json()).expect("built-in scenarios parse"),
         );
         let until = s.run().scenario().until_us as f64;
-        s.seek_time(until);
-        s.seek_time(until / 4.0);
+        s.viewer().seek_time(until);
+        s.viewer().seek_time(until / 4.0);
         s.apply_action(Action::Crash(0));
-        if s.refusal().is_some() {
+        if s.document.refusal().is_some() {
             continue;
         }
         let description = play_to_effect(&mut s);
@@ -186,7 +188,7 @@ fn a_crash_in_the_middle_has_an_effect_in_every_lab() {
 }
 
 fn awaits_effect(s: &mut Session) -> bool {
-    let effect = s.playback.take_awaited_effect();
-    s.playback.await_effect(effect.clone());
+    let effect = s.player.playback.take_awaited_effect();
+    s.player.playback.await_effect(effect.clone());
     effect.is_some()
 }

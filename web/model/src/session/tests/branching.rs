@@ -12,9 +12,10 @@ fn crash_json(node: &str) -> String {
 /// The first scenario, played to its end and then branched by crashing P2 at 60 ms.
 fn branched_session() -> Session {
     let mut session = default_session();
-    session.playback.pause();
-    session.seek_time(session.branch_end_us());
-    session.seek_time(60_000.0);
+    session.player.playback.pause();
+    let at_us = session.document.branch_end_us();
+    session.viewer().seek_time(at_us);
+    session.viewer().seek_time(60_000.0);
     session
         .apply_action_json(&crash_json("P2"))
         .expect("the action is valid");
@@ -25,43 +26,43 @@ fn branched_session() -> Session {
 fn acting_in_the_past_forks_but_acting_at_the_latest_event_does_not() {
     let completed = engine::run(default_scenario(BUILT_IN));
     let mut session = branched_session();
-    assert_eq!(session.tree.branches().len(), 2);
-    assert_eq!(session.tree.current().name, "crash P2 at 60 ms");
+    assert_eq!(session.document.tree().branches().len(), 2);
+    assert_eq!(session.document.tree().current().name, "crash P2 at 60 ms");
     session
         .apply_action_json(&crash_json("P3"))
         .expect("the action is valid");
-    assert_eq!(session.tree.branches().len(), 2);
-    let branch_scenario = session.run.scenario().clone();
+    assert_eq!(session.document.tree().branches().len(), 2);
+    let branch_scenario = session.run().scenario().clone();
     session.enter_branch(0);
     assert_eq!(
-        (session.run.trace().len(), session.run.hash()),
+        (session.run().trace().len(), session.run().hash()),
         (completed.trace().len(), completed.hash())
     );
-    assert!((session.playback.view_us() - 60_000.0).abs() < 0.5);
+    assert!((session.player.playback.view_us() - 60_000.0).abs() < 0.5);
     session.enter_branch(1);
-    assert_eq!(*session.run.scenario(), branch_scenario);
+    assert_eq!(*session.run().scenario(), branch_scenario);
 }
 
 #[test]
 fn planned_actions_survive_an_earlier_action() {
     let mut session = default_session();
-    session.seek_time(60_000.0);
-    let planned = session.run.scenario().acts.len();
+    session.viewer().seek_time(60_000.0);
+    let planned = session.run().scenario().acts.len();
     session
         .apply_action_json(&crash_json("P2"))
         .expect("the action is valid");
     assert_eq!(
         (
-            session.tree.branches().len(),
-            session.run.scenario().acts.len()
+            session.document.tree().branches().len(),
+            session.run().scenario().acts.len()
         ),
         (1, planned + 1)
     );
     // Settling drops planned actions, so it creates a branch.
     session.settle();
-    assert_eq!(session.tree.branches().len(), 2);
+    assert_eq!(session.document.tree().branches().len(), 2);
     session.enter_branch(0);
-    assert_eq!(session.run.scenario().acts.len(), planned + 1);
+    assert_eq!(session.run().scenario().acts.len(), planned + 1);
 }
 
 #[test]
@@ -83,7 +84,7 @@ fn every_change_can_be_undone_and_redone() {
             .iter()
             .map(|b| format!("{} {} {:?}", b.id, b.name, b.scenario))
             .collect();
-        (branches, saved.at_us, saved.position, s.run.hash())
+        (branches, saved.at_us, saved.position, s.run().hash())
     };
     let mut states = vec![state(&mut session)];
     while session.undo().is_some() {
@@ -94,9 +95,9 @@ fn every_change_can_be_undone_and_redone() {
         assert_ne!(pair[0], pair[1]);
     }
     // Back at the beginning: one branch, nothing done, its future still known.
-    assert_eq!(session.tree.branches().len(), 1);
+    assert_eq!(session.document.tree().branches().len(), 1);
     assert_eq!(
-        session.run.hash(),
+        session.run().hash(),
         engine::run(default_scenario(BUILT_IN)).hash()
     );
     for expected in states.iter().rev().skip(1) {
@@ -111,7 +112,7 @@ fn a_change_clears_the_redo_stack_and_the_undo_stack_is_bounded() {
     let mut session = branched_session();
     session.undo();
     session.rename_branch(0, "x");
-    assert_eq!(session.undo_history.redo_label(), None);
+    assert_eq!(session.document.undo_history.redo_label(), None);
     for i in 0..2 * UNDO_STEPS_MAX {
         session.rename_branch(0, &i.to_string());
     }
@@ -124,34 +125,36 @@ fn a_change_clears_the_redo_stack_and_the_undo_stack_is_bounded() {
 #[test]
 fn a_cursor_between_simultaneous_events_is_restored() {
     let mut session = default_session();
-    session.seek_time(1e9);
-    let trace = session.run.trace();
+    session.viewer().seek_time(1e9);
+    let trace = session.run().trace();
     let simultaneous =
         (4..trace.len()).find(|&id| trace.record(id).at_us == trace.record(id - 1).at_us);
-    session.seek_event(simultaneous.expect("two events at once") - 1);
-    let position = session.run.position();
+    session
+        .viewer()
+        .seek_event(simultaneous.expect("two events at once") - 1);
+    let position = session.run().position();
     let saved = session.snapshot_for_storage("x".into());
     let restored = Session::from_saved(
         BUILT_IN,
         SavedSession::parse(BUILT_IN, &saved.to_json(None)).expect("saved text parses"),
     );
     assert_eq!(
-        (restored.run.position(), &restored.frame),
-        (position, &session.frame)
+        (restored.run().position(), &restored.frame()),
+        (position, &session.frame())
     );
-    assert_eq!(restored.run.trace().len(), session.run.trace().len());
+    assert_eq!(restored.run().trace().len(), session.run().trace().len());
     session.rename_branch(0, "x");
-    session.seek_time(0.0);
+    session.viewer().seek_time(0.0);
     session.undo();
-    assert_eq!(session.run.position(), position);
+    assert_eq!(session.run().position(), position);
     // The same by a link.
     let pairs = session.link_fields();
-    let mut linked = Session::new(BUILT_IN, session.scenario());
-    linked.seek_time(session.playback.view_us());
+    let mut linked = Session::new(BUILT_IN, session.document.scenario());
+    linked.viewer().seek_time(session.player.playback.view_us());
     let _ = linked
         .apply_link_fields(|key| pairs.iter().find(|(k, _)| k == key).map(|(_, v)| v.clone()));
     assert_eq!(
-        (linked.run.position(), linked.view_settings()),
+        (linked.run().position(), linked.view_settings()),
         (position, session.view_settings())
     );
 }
@@ -161,17 +164,18 @@ fn a_comparison_finds_the_first_difference_and_follows_changes() {
     let mut session = branched_session();
     session.compare_with(Some(0));
     let first = session
-        .comparison
+        .document
+        .comparison()
         .as_ref()
         .and_then(|c| c.first_difference.clone())
         .expect("the branches differ");
     assert_eq!(first.at_us, 60_000);
-    assert_eq!(session.run.label(first.record), "crash");
-    session.go_to_first_difference();
-    assert_eq!(session.playback.now_us(), 60_000);
-    session.seek_time(100_000.0);
+    assert_eq!(session.run().label(first.record), "crash");
+    session.viewer().go_to_first_difference();
+    assert_eq!(session.player.playback.now_us(), 60_000);
+    session.viewer().seek_time(100_000.0);
     session.sync_compared_cursor();
-    let position = |s: &Session| s.comparison.as_ref().map(|c| c.run.position());
+    let position = |s: &Session| s.document.comparison().as_ref().map(|c| c.run.position());
     assert_eq!(
         position(&session),
         Some(
@@ -182,20 +186,23 @@ fn a_comparison_finds_the_first_difference_and_follows_changes() {
     );
     // Entering the compared branch swaps the sides; deleting it ends the comparison.
     session.enter_branch(0);
-    assert_eq!(session.comparison.as_ref().map(|c| c.branch), Some(1));
+    assert_eq!(
+        session.document.comparison().as_ref().map(|c| c.branch),
+        Some(1)
+    );
     session.delete_branch(1);
-    assert!(session.comparison.is_none());
+    assert!(session.document.comparison().is_none());
 }
 
 #[test]
 fn the_current_branch_can_be_deleted_unless_it_is_the_last() {
     let mut session = branched_session();
     session.delete_branch(1);
-    assert_eq!(session.tree.current().id, 0);
+    assert_eq!(session.document.tree().current().id, 0);
     session.delete_branch(0);
-    assert_eq!(session.tree.branches().len(), 1);
+    assert_eq!(session.document.tree().branches().len(), 1);
     session.undo();
-    assert_eq!(session.tree.current().name, "crash P2 at 60 ms");
+    assert_eq!(session.document.tree().current().name, "crash P2 at 60 ms");
 }
 
 #[test]
@@ -207,5 +214,5 @@ fn a_seed_is_a_whole_number() {
     let next = session
         .with_seed(" 18446744073709551615 ")
         .expect("the largest seed is valid");
-    assert_eq!(next.run.scenario().seed, u64::MAX);
+    assert_eq!(next.run().scenario().seed, u64::MAX);
 }

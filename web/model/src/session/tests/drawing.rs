@@ -16,14 +16,14 @@ fn point_at_ms(node: NodeId, ms: u64) -> LanePoint {
 
 /// Each received message's text, and when it was sent and received in µs.
 fn arrows(s: &Session) -> Vec<(String, u64, u64)> {
-    let trace = s.run.trace();
+    let trace = s.run().trace();
     let receives = trace
         .records()
         .filter(|record| record.kind == RecordKind::Receive);
     receives
         .map(|r| {
             (
-                s.run.message_label(r.message),
+                s.run().message_label(r.message),
                 trace.message(r.message).sent_us,
                 r.at_us,
             )
@@ -61,7 +61,7 @@ fn an_edit_changes_only_its_own_arrow() {
         .expect("a valid edit");
     assert_eq!(arrows(&s), [("late".into(), 80_000, 81_000)]);
     assert_eq!(s.undo().as_deref(), Some("move an event"));
-    assert_eq!(s.tree.branches().len(), 1);
+    assert_eq!(s.document.tree().branches().len(), 1);
 }
 
 #[test]
@@ -71,7 +71,7 @@ fn drawing_in_a_scenario_keeps_its_arrows() {
             BUILT_IN,
             lightcone_labs::parse(&builtin.json()).expect("a scenario"),
         );
-        s.seek_time(s.end_us());
+        s.viewer().seek_end();
         let before = arrows(&s);
         let point = first_free_point(s.run(), 0, 0.0);
         let result = s.handle_draw_command(DrawCommand::AddLocalEvent(point));

@@ -1,8 +1,7 @@
 //! The moments that links name.
 
 use crate::session::Session;
-use lightcone_labs as labs;
-use lightcone_labs::BUILT_IN;
+use lightcone_labs::{self as labs, BUILT_IN};
 
 #[test]
 fn an_election_has_moments_for_its_timer_its_leader_and_the_first_reply() {
@@ -15,7 +14,7 @@ fn an_election_has_moments_for_its_timer_its_leader_and_the_first_reply() {
         BUILT_IN,
         labs::parse(&builtin.json()).expect("built-in scenarios parse"),
     );
-    s.find_moments();
+    s.viewer().find_moments();
     let words: Vec<String> = s
         .moments()
         .key_moments()
@@ -39,22 +38,27 @@ fn a_moment_is_found_by_its_number_or_label() {
         BUILT_IN,
         labs::parse(&builtin.json()).expect("built-in scenarios parse"),
     );
-    s.seek_named_moment("first answer")
+    s.viewer()
+        .seek_named_moment("first answer")
         .expect("the former wording still works");
-    s.seek_named_moment("Crash").expect("there is a crash");
-    let crash = s.playback.view_us();
+    s.viewer()
+        .seek_named_moment("Crash")
+        .expect("there is a crash");
+    let crash = s.player.playback.view_us();
     let index = s
         .moments()
         .key_moments()
         .iter()
         .position(|m| m.at_us == crash as u64)
         .expect("the crash is a key moment");
-    s.seek_named_moment("1")
+    s.viewer()
+        .seek_named_moment("1")
         .expect("the run has a first moment");
-    assert!(s.playback.view_us() < crash);
-    s.seek_named_moment(&(index + 1).to_string())
+    assert!(s.player.playback.view_us() < crash);
+    s.viewer()
+        .seek_named_moment(&(index + 1).to_string())
         .expect("a moment is found by its number");
-    assert_eq!(s.playback.view_us(), crash);
+    assert_eq!(s.player.playback.view_us(), crash);
     for invalid in [
         "0",
         "1000",
@@ -63,12 +67,12 @@ fn a_moment_is_found_by_its_number_or_label() {
         "-1",
         "99999999999999999999",
     ] {
-        let e = s.seek_named_moment(invalid).expect_err(invalid);
+        let e = s.viewer().seek_named_moment(invalid).expect_err(invalid);
         assert!(
             e.contains("There is no moment") && e.contains("starting with"),
             "{e}"
         );
-        assert_eq!(s.playback.view_us(), crash, "nothing is lost");
+        assert_eq!(s.player.playback.view_us(), crash, "nothing is lost");
     }
 }
 
@@ -87,8 +91,10 @@ fn a_new_leader_is_shown_at_the_vote_that_completes_its_majority() {
             BUILT_IN,
             labs::parse(&builtin.json()).expect("built-in scenarios parse"),
         );
-        s.selection.select(Some(0));
-        s.seek_named_moment("leads").expect("a leader is elected");
+        s.view.selection.select(Some(0));
+        s.viewer()
+            .seek_named_moment("leads")
+            .expect("a leader is elected");
         assert_eq!(
             s.inspected_event()
                 .map(|id| crate::session::descriptions::event_description(&s, id))
@@ -117,9 +123,10 @@ fn a_link_may_use_the_former_wording_of_a_lab() {
                 BUILT_IN,
                 labs::parse(&builtin.json()).expect("built-in scenarios parse"),
             );
-            s.seek_named_moment(words)
+            s.viewer()
+                .seek_named_moment(words)
                 .ok()
-                .map(|()| s.playback.view_us())
+                .map(|()| s.player.playback.view_us())
         };
         let mut all = labs::find(lab)
             .expect("the lab and scenario are built in")
@@ -140,9 +147,10 @@ fn a_link_may_name_an_event_by_its_id() {
         .expect("a scenario");
     let time = |query| {
         let mut s = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("a scenario"));
-        s.seek_named_moment(query)
+        s.viewer()
+            .seek_named_moment(query)
             .ok()
-            .map(|()| s.playback.view_us())
+            .map(|()| s.player.playback.view_us())
     };
     assert_eq!(["crash.S1.1", "crash.1"].map(time), [Some(400_000.0); 2]);
     assert_eq!(
@@ -155,7 +163,8 @@ fn a_link_may_name_an_event_by_its_id() {
 #[test]
 fn a_link_may_name_a_message_without_quotes() {
     let mut s = crate::session::default_session();
-    s.seek_named_moment("P2 receives m1 from P1")
+    s.viewer()
+        .seek_named_moment("P2 receives m1 from P1")
         .expect("the first arrival is a key moment");
     assert_eq!(
         s.frame().event.map(|id| s.run().label(id)).as_deref(),

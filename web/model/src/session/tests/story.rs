@@ -2,9 +2,8 @@
 
 use crate::features::actions::faults::{FaultOption, crash_options, partition_options};
 use crate::page::command::Command;
-use crate::session::{Session, SessionCommand, StepEdit};
-use lightcone_labs as labs;
-use lightcone_labs::BUILT_IN;
+use crate::session::{Session, StepEdit, ViewCommand};
+use lightcone_labs::{self as labs, BUILT_IN};
 use lightcone_spec::LinkChange;
 use lightcone_trace::{Action, RecordId, RecordKind};
 
@@ -18,18 +17,19 @@ fn open(lab: &str, scenario: &str) -> Session {
         BUILT_IN,
         labs::parse(&builtin.json()).expect("a valid scenario"),
     );
-    session.update_framing();
+    session.viewer().update_framing();
     session
 }
 
 fn open_at_end(lab: &str, scenario: &str) -> Session {
     let mut session = open(lab, scenario);
-    session.seek_edge(true);
+    session.viewer().seek_edge(true);
     session
 }
 
 fn texts(session: &Session) -> Vec<&str> {
     session
+        .view
         .story
         .steps()
         .iter()
@@ -38,8 +38,8 @@ fn texts(session: &Session) -> Vec<&str> {
 }
 
 fn play_to_end(session: &mut Session) {
-    while session.playback.is_playing() {
-        session.update_framing();
+    while session.player.playback.is_playing() {
+        session.viewer().update_framing();
         session.tick(0.1);
     }
 }
@@ -74,33 +74,34 @@ fn action_of(options: Vec<FaultOption>, label: &str) -> Action {
 fn forward_and_back_visit_every_step_between_the_start_and_the_end() {
     for lab in labs::LABS {
         let mut session = open(lab.spec().id, "intro");
-        let count = session.story.steps().len();
+        let count = session.view.story.steps().len();
         assert!(count >= 3, "{}", lab.spec().id);
-        session.seek_edge(false);
+        session.viewer().seek_edge(false);
         for index in session
+            .view
             .story
             .current_step(session.run())
             .map_or(0, |current| current + 1)..count
         {
-            session.seek_step(true);
+            session.viewer().seek_step(true);
             assert_eq!(
-                session.story.current_step(session.run()),
+                session.view.story.current_step(session.run()),
                 Some(index),
                 "{}",
                 lab.spec().id
             );
         }
         for index in (0..count - 1).rev() {
-            session.seek_step(false);
+            session.viewer().seek_step(false);
             assert_eq!(
-                session.story.current_step(session.run()),
+                session.view.story.current_step(session.run()),
                 Some(index),
                 "{}",
                 lab.spec().id
             );
         }
-        session.go_to_step(count - 1);
-        session.seek_step(true);
+        session.viewer().go_to_step(count - 1);
+        session.viewer().seek_step(true);
         assert!(session.is_at_end(), "{}", lab.spec().id);
     }
 }
@@ -108,14 +109,15 @@ fn forward_and_back_visit_every_step_between_the_start_and_the_end() {
 #[test]
 fn playback_rests_for_a_second_at_each_step() {
     let mut session = open("raft-lock", "intro-crash");
-    let mut frames_at_step = vec![0; session.story.steps().len()];
-    while session.playback.is_playing() {
+    let mut frames_at_step = vec![0; session.view.story.steps().len()];
+    while session.player.playback.is_playing() {
         session.tick(0.05);
         let step = session
+            .view
             .story
             .steps()
             .iter()
-            .position(|step| step.at_us as f64 == session.playback.view_us());
+            .position(|step| step.at_us as f64 == session.player.playback.view_us());
         step.into_iter()
             .for_each(|index| frames_at_step[index] += 1);
     }
@@ -132,7 +134,7 @@ fn playback_rests_for_a_second_at_each_step() {
 fn an_isolated_leader_is_replaced_beyond_the_scenarios_end() {
     let mut session = open("raft-lock", "first-election");
     let end_us = session.end_us();
-    session.seek_time(840_000.0);
+    session.viewer().seek_time(840_000.0);
     let old_leader = leaders(&session)[0].to_string();
     let isolate = action_of(
         partition_options(&session),
@@ -156,7 +158,7 @@ fn an_isolated_leader_is_replaced_beyond_the_scenarios_end() {
     );
     let reason = session
         .run()
-        .rule_for_event(session.story.steps()[0].explained)
+        .rule_for_event(session.view.story.steps()[0].explained)
         .map(|(text, _)| text);
     assert_eq!(
         reason,
@@ -177,7 +179,7 @@ fn a_users_own_steps_stay_and_later_actions_add_theirs() {
     assert!(texts(&session)[before.len()].starts_with("S1 crashes. "));
     let reopened = Session::new(
         BUILT_IN,
-        labs::parse(&session.scenario().to_json()).expect("a saved scenario"),
+        labs::parse(&session.document.scenario().to_json()).expect("a saved scenario"),
     );
     assert_eq!(texts(&reopened), texts(&session));
     let offered: Vec<String> = crash_options(&session)
@@ -215,9 +217,9 @@ fn a_network_setting_at_the_end_replays_the_run_as_a_branch() {
     );
     assert_eq!(
         (
-            session.playback.view_us(),
-            session.playback.is_playing(),
-            session.tree().branches().len()
+            session.player.playback.view_us(),
+            session.player.playback.is_playing(),
+            session.document.tree().branches().len()
         ),
         (0.0, true, 2)
     );
@@ -231,7 +233,10 @@ fn a_network_setting_at_the_end_replays_the_run_as_a_branch() {
     );
     session.undo();
     assert_eq!(
-        (session.tree().branches().len(), session.run().hash()),
+        (
+            session.document.tree().branches().len(),
+            session.run().hash()
+        ),
         (1, hash)
     );
 }
@@ -240,13 +245,15 @@ fn a_network_setting_at_the_end_replays_the_run_as_a_branch() {
 fn edited_steps_are_stored_in_the_scenario_and_leave_the_run_alone() {
     let mut session = open_at_end("raft-lock", "intro-crash");
     let hash = session.run().hash();
-    let original = session.story.steps().to_vec();
+    let original = session.view.story.steps().to_vec();
     let first_send = (0..).find(|id| session.run().trace().record(*id).kind == RecordKind::Send);
     assert_eq!(
         session.edit_steps(StepEdit::Add),
         Err("Select an event that has no step yet.".into())
     );
-    session.handle(SessionCommand::Select(first_send));
+    session
+        .viewer()
+        .handle_view_command(ViewCommand::Select(first_send));
     for edit in [
         StepEdit::Add,
         StepEdit::SetText(0, " S1 asks <b>for</b> votes. ".into()),
@@ -263,15 +270,16 @@ fn edited_steps_are_stored_in_the_scenario_and_leave_the_run_alone() {
     );
     let mut reopened = Session::new(
         BUILT_IN,
-        labs::parse(&session.scenario().to_json()).expect("a saved scenario"),
+        labs::parse(&session.document.scenario().to_json()).expect("a saved scenario"),
     );
-    reopened.update_framing();
+    reopened.viewer().update_framing();
     let says = |index: usize| original[index].event.step.says.as_str();
     assert_eq!(
         texts(&reopened),
         ["S1 asks <b>for</b> votes.", says(1), says(0), says(2)]
     );
     let events: Vec<RecordId> = reopened
+        .view
         .story
         .steps()
         .iter()
@@ -286,7 +294,10 @@ fn edited_steps_are_stored_in_the_scenario_and_leave_the_run_alone() {
             original[2].event.id
         ]
     );
-    assert_eq!(reopened.story.steps()[0].event.step.notes, "Ask the class.");
-    reopened.seek_edge(true);
+    assert_eq!(
+        reopened.view.story.steps()[0].event.step.notes,
+        "Ask the class."
+    );
+    reopened.viewer().seek_edge(true);
     assert_eq!(reopened.run().hash(), hash);
 }

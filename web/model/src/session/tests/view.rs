@@ -2,83 +2,93 @@
 
 use crate::session::view::search::SEARCH_RECORDS_PER_CHECK;
 use crate::session::{SearchState, Session, ViewCommand, default_session};
-use lightcone_labs as labs;
-use lightcone_labs::{BUILT_IN, LABS};
+use lightcone_labs::{self as labs, BUILT_IN, LABS};
 use lightcone_trace::RecordKind;
 
 fn finished_session() -> Session {
     let mut session = default_session();
     let end_us = session.end_us();
-    session.seek_time(end_us);
+    session.viewer().seek_time(end_us);
     session
 }
 
 #[test]
 fn a_search_runs_in_slices_and_visits_each_hit() {
     let mut s = finished_session();
-    s.handle_view_command(ViewCommand::Search("kind:send".into()));
+    s.viewer()
+        .handle_view_command(ViewCommand::Search("kind:send".into()));
     let mut slices = 0;
-    while s.continue_search(|| true) {
+    while s.viewer().continue_search(|| true) {
         slices += 1;
     }
     let sends = s
-        .run
+        .run()
         .trace()
         .records
         .iter_from(0)
         .filter(|r| r.kind == RecordKind::Send)
         .count();
-    let search_state = s.search.as_ref().expect("a search");
+    let search_state = s.view.search.as_ref().expect("a search");
     assert_eq!(
         (search_state.results().hits().len(), slices),
-        (sends, s.run.trace().len() / SEARCH_RECORDS_PER_CHECK)
+        (sends, s.run().trace().len() / SEARCH_RECORDS_PER_CHECK)
     );
     let all = search_state.results().hits().to_vec();
     for (i, id) in all.iter().enumerate() {
         // The search wraps around.
-        s.handle_view_command(ViewCommand::NextHit { forward: true });
+        s.viewer()
+            .handle_view_command(ViewCommand::NextHit { forward: true });
         assert_eq!(
-            (s.selection.selected()[0], s.run.position()),
+            (s.view.selection.selected()[0], s.run().position()),
             (Some(*id), id + 1)
         );
         assert_eq!(
-            s.search.as_ref().and_then(SearchState::hit_number),
+            s.view.search.as_ref().and_then(SearchState::hit_number),
             Some(i + 1)
         );
     }
-    s.handle_view_command(ViewCommand::NextHit { forward: false });
-    assert_eq!(s.selection.selected()[0], all.iter().rev().nth(1).copied());
+    s.viewer()
+        .handle_view_command(ViewCommand::NextHit { forward: false });
+    assert_eq!(
+        s.view.selection.selected()[0],
+        all.iter().rev().nth(1).copied()
+    );
 }
 
 #[test]
 fn cut_handles_step_between_events_and_the_report_follows() {
     let mut s = finished_session();
-    let receive = s.run.trace().ids_of(RecordKind::Receive).next();
+    let receive = s.run().trace().ids_of(RecordKind::Receive).next();
     let receive = receive.expect("the run has a receive event");
-    let node = s.run.trace().record(receive).node;
-    let lanes = s.run.names().len();
-    s.handle_view_command(ViewCommand::PlaceCut(vec![(0.0, 0); lanes]));
-    s.handle_view_command(ViewCommand::SelectCutHandle(node));
-    let cut = |s: &Session| s.cut.as_ref().expect("a cut").report().clone();
+    let node = s.run().trace().record(receive).node;
+    let lanes = s.run().names().len();
+    s.viewer()
+        .handle_view_command(ViewCommand::PlaceCut(vec![(0.0, 0); lanes]));
+    s.viewer()
+        .handle_view_command(ViewCommand::SelectCutHandle(node));
+    let cut = |s: &Session| s.view.cut.as_ref().expect("a cut").report().clone();
     assert!(cut(&s).is_consistent());
     let events = (0..=receive)
-        .filter(|&id| s.run.trace().record(id).node == node)
+        .filter(|&id| s.run().trace().record(id).node == node)
         .count();
     for _ in 0..events {
-        s.handle_view_command(ViewCommand::StepCutHandle { forward: true });
+        s.viewer()
+            .handle_view_command(ViewCommand::StepCutHandle { forward: true });
     }
     assert_eq!(
         cut(&s).backwards,
-        [(s.run.trace().record(receive).message, receive)]
+        [(s.run().trace().record(receive).message, receive)]
     );
     assert!(
-        s.cut
+        s.view
+            .cut
             .as_ref()
             .expect("a cut")
             .describe(s.run())
             .starts_with("Not consistent: ")
     );
-    s.handle_view_command(ViewCommand::StepCutHandle { forward: false });
+    s.viewer()
+        .handle_view_command(ViewCommand::StepCutHandle { forward: false });
     assert!(cut(&s).is_consistent());
 }
 
@@ -90,28 +100,31 @@ fn selecting_an_explained_event_brings_its_arrows_into_view() {
             BUILT_IN,
             labs::parse(&lab.spec().scenarios[0].json()).expect("a scenario"),
         );
-        s.seek_event(80);
-        let Some(explanation) = (0..s.run.position()).find_map(|id| s.run.explain(id)) else {
+        s.viewer().seek_event(80);
+        let Some(explanation) = (0..s.run().position()).find_map(|id| s.run().explain(id)) else {
             continue;
         };
-        s.viewport.set_window((-2_000.0, -1_000.0));
-        s.select_event(Some(explanation.event));
+        s.view.viewport.set_window((-2_000.0, -1_000.0));
+        s.viewer().select_event(Some(explanation.event));
         assert_eq!(s.diagram_view(800.0, 300.0).evidence, explanation.arrows);
         for id in explanation
             .arrows
             .iter()
-            .map(|&arrow| s.run.trace().message(arrow).send)
+            .map(|&arrow| s.run().trace().message(arrow).send)
             .chain([explanation.event])
         {
             assert!(
-                s.viewport
-                    .contains(s.index.units(s.viewport.axis(), s.run.trace(), id)),
+                s.view.viewport.contains(s.index().units(
+                    s.view.viewport.axis(),
+                    s.run().trace(),
+                    id
+                )),
                 "{explanation:?}"
             );
         }
-        s.highlight_violation_step(explanation);
+        s.viewer().highlight_violation_step(explanation);
         assert!(s.pinned_explanation().is_some());
-        s.step(false);
+        s.viewer().step(false);
         assert!(
             s.diagram_view(800.0, 300.0).evidence.is_empty(),
             "it lapses when the cursor moves"

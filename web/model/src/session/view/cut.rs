@@ -39,7 +39,7 @@ impl CutTool {
         self.selected_lane
     }
 
-    pub(in crate::session) fn set_selected_lane(&mut self, selected_lane: NodeId) {
+    pub(super) fn set_selected_lane(&mut self, selected_lane: NodeId) {
         self.selected_lane = selected_lane;
     }
 
@@ -56,7 +56,7 @@ impl CutTool {
         }
     }
 
-    pub(in crate::session) fn move_handle(&mut self, node: NodeId, position: f64, bound: RecordId) {
+    pub(super) fn move_handle(&mut self, node: NodeId, position: f64, bound: RecordId) {
         if let Some(handle) = self.handles.get_mut(usize::from(node)) {
             *handle = (position, bound);
             self.selected_lane = node;
@@ -65,7 +65,7 @@ impl CutTool {
     }
 
     /// The visible event after or before the selected handle.
-    pub(in crate::session) fn adjacent_event(
+    pub(super) fn adjacent_event(
         &self,
         run: &Run,
         detail: &DetailSettings,
@@ -87,7 +87,7 @@ impl CutTool {
     }
 
     /// Updates the report if the cut or the trace has changed.
-    pub(in crate::session) fn refresh(&mut self, run: &Run, index: &DiagramIndex, axis: Axis) {
+    pub(super) fn refresh(&mut self, run: &Run, index: &DiagramIndex, axis: Axis) {
         let trace = run.trace();
         let version = (trace.len(), trace.revision());
         let previous = self.trace_version.replace(version);
@@ -105,13 +105,7 @@ impl CutTool {
     }
 
     /// Keeps the cut at the same times on another axis.
-    pub(in crate::session) fn change_axis(
-        &mut self,
-        run: &Run,
-        index: &DiagramIndex,
-        old: Axis,
-        new: Axis,
-    ) {
+    pub(super) fn change_axis(&mut self, run: &Run, index: &DiagramIndex, old: Axis, new: Axis) {
         for (position, _) in &mut self.handles {
             let at_us = index.us_at(old, run.trace(), *position).max(0.0);
             *position = index.units_at(new, run.trace(), at_us);

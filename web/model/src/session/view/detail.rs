@@ -15,7 +15,7 @@ pub struct DetailSettings {
     shows_routine: bool,
     level: DetailLevel,
     /// The level and the axis that the button "Whole run" has replaced, for its next press.
-    pub(in crate::session) before_toggle: Option<(Option<DetailLevel>, Axis)>,
+    pub(super) before_toggle: Option<(Option<DetailLevel>, Axis)>,
     /// Hidden message kinds.
     hidden_kinds: Vec<&'static str>,
 }
@@ -103,7 +103,7 @@ impl DetailSettings {
         self.before_toggle = None;
     }
 
-    pub(in crate::session) fn has_clocks(&self) -> bool {
+    pub(super) fn has_clocks(&self) -> bool {
         self.clock_labels != ClockLabels::None
     }
 }
@@ -152,15 +152,15 @@ impl LaneSettings {
         self.toggled_groups = toggled_groups;
     }
 
-    pub(in crate::session) fn toggle_lane(&mut self, node: NodeId) {
+    pub(super) fn toggle_lane(&mut self, node: NodeId) {
         toggle(&mut self.collapsed, node);
     }
 
-    pub(in crate::session) fn toggle_group(&mut self, leader: NodeId) {
+    pub(super) fn toggle_group(&mut self, leader: NodeId) {
         toggle(&mut self.toggled_groups, leader);
     }
 
-    pub(in crate::session) fn expand(&mut self, node: NodeId) {
+    pub(super) fn expand(&mut self, node: NodeId) {
         self.collapsed.retain(|lane| *lane != node);
     }
 

@@ -8,7 +8,7 @@ use std::cell::RefCell;
 
 /// Identifies a record across replacements of the run.
 #[derive(Clone, Copy, PartialEq)]
-pub(in crate::session) struct RecordKey {
+pub(super) struct RecordKey {
     pub ids: RecordIdsCacheKey,
     pub id: RecordId,
 }
@@ -20,7 +20,7 @@ struct PinnedExplanation {
 }
 
 #[derive(Default)]
-pub(in crate::session) struct Explanations {
+pub(super) struct Explanations {
     /// What the user asked for. It lapses when the cursor or the selection changes.
     pinned: Option<PinnedExplanation>,
     /// The latest explanation, which every frame needs.
@@ -28,7 +28,7 @@ pub(in crate::session) struct Explanations {
 }
 
 impl Explanations {
-    pub(in crate::session) fn pin(
+    pub(super) fn pin(
         &mut self,
         cursor: RecordKey,
         selection: &Selection,
@@ -41,15 +41,11 @@ impl Explanations {
         });
     }
 
-    pub(in crate::session) fn unpin(&mut self) {
+    pub(super) fn unpin(&mut self) {
         self.pinned = None;
     }
 
-    pub(in crate::session) fn pinned(
-        &self,
-        cursor: RecordKey,
-        selection: &Selection,
-    ) -> Option<&Explanation> {
+    pub(super) fn pinned(&self, cursor: RecordKey, selection: &Selection) -> Option<&Explanation> {
         let pinned = self.pinned.as_ref()?;
         let is_current = pinned.cursor == cursor && pinned.selected == selection.selected();
         is_current.then_some(&pinned.explanation)

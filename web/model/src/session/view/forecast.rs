@@ -15,7 +15,7 @@ const OVERVIEW_RECORDS_MAX: u32 = 40_000;
 /// them in a row.
 const OVERRUN_MESSAGES_MAX: usize = 8;
 
-pub(in crate::session) struct Forecast {
+pub(super) struct Forecast {
     key: RunKey,
     run: Run,
     index: DiagramIndex,
@@ -73,20 +73,20 @@ impl Forecast {
         &self.index
     }
 
-    pub(in crate::session) fn is_behind(&self, run: &Run) -> bool {
+    pub(super) fn is_behind(&self, run: &Run) -> bool {
         run.trace().len() > self.run.trace().len()
     }
 
-    pub(in crate::session) fn is_for(&self, run: &Run, key: RunKey) -> bool {
+    pub(super) fn is_for(&self, run: &Run, key: RunKey) -> bool {
         self.key == key && !self.is_behind(run)
     }
 
-    pub(in crate::session) fn is_long(&self) -> bool {
+    pub(super) fn is_long(&self) -> bool {
         self.run.trace().len() > FITTED_RECORDS_MAX
     }
 
     /// Whether the view with this title has something to show at the end.
-    pub(in crate::session) fn fills_view(&self, title: &str) -> bool {
+    pub(super) fn fills_view(&self, title: &str) -> bool {
         let titles = self.filled_views.get_or_init(|| {
             let filled = self.run.views().into_iter().filter(has_content);
             filled.map(|view| view.title().into()).collect()
@@ -95,7 +95,7 @@ impl Forecast {
     }
 }
 
-pub(in crate::session) fn has_content(panel: &Panel) -> bool {
+pub(super) fn has_content(panel: &Panel) -> bool {
     match panel {
         Panel::Table { rows, .. } => !rows.is_empty(),
         Panel::Chips {

@@ -7,7 +7,7 @@ use lightcone_trace::RecordId;
 
 /// Everything that a framing depends on.
 #[derive(PartialEq)]
-pub(in crate::session) struct FramingKey {
+pub(super) struct FramingKey {
     pub scenario: ScenarioCacheKey,
     pub until_us: u64,
     pub trace_revision: u32,
@@ -28,7 +28,7 @@ pub(in crate::session) struct FramingKey {
 
 /// A framing, and what it was made for.
 #[derive(Default)]
-pub(in crate::session) struct FramingState {
+pub(super) struct FramingState {
     key: Option<FramingKey>,
     /// `None` if the run is long, or is being compared.
     framing: Option<Framing>,
@@ -61,10 +61,7 @@ impl FramingState {
         }
     }
 
-    pub(in crate::session) fn without_overview(
-        key: FramingKey,
-        framing: Option<Framing>,
-    ) -> FramingState {
+    pub(super) fn without_overview(key: FramingKey, framing: Option<Framing>) -> FramingState {
         FramingState {
             key: Some(key),
             framing,
@@ -72,7 +69,7 @@ impl FramingState {
         }
     }
 
-    pub(in crate::session) fn is_for(&self, key: FramingKey) -> bool {
+    pub(super) fn is_for(&self, key: FramingKey) -> bool {
         self.key == Some(key)
     }
 
@@ -89,16 +86,16 @@ impl FramingState {
         }
     }
 
-    pub(in crate::session) fn closed_overview(&self) -> Option<&Framing> {
+    pub(super) fn closed_overview(&self) -> Option<&Framing> {
         self.overview.as_ref().map(|(closed, _)| closed)
     }
 
     /// `None` unless it is an overview.
-    pub(in crate::session) fn open_steps(&self) -> Option<&[RecordId]> {
+    pub(super) fn open_steps(&self) -> Option<&[RecordId]> {
         self.overview.as_ref().map(|(_, open)| &open[..])
     }
 }
 
-pub(in crate::session) fn is_overview(framing: &Framing) -> bool {
+pub(super) fn is_overview(framing: &Framing) -> bool {
     framing.overview.is_some()
 }

@@ -14,30 +14,20 @@ pub(crate) struct OverviewState {
     chosen: Option<(u32, Vec<RecordId>)>,
     /// The first record of the user's latest action.
     latest_action: Option<RecordId>,
-    /// A guide's text is about single messages, and about the scenario under its own title.
-    has_guide: bool,
 }
 
 impl OverviewState {
-    pub(crate) fn has_guide(&self) -> bool {
-        self.has_guide
-    }
-
-    pub(crate) fn set_has_guide(&mut self, has_guide: bool) {
-        self.has_guide = has_guide;
-    }
-
     pub(in crate::session) fn set_latest_action(&mut self, latest_action: Option<RecordId>) {
         self.latest_action = latest_action;
     }
 
     /// Keeps exactly these steps open until the cursor moves.
-    pub(in crate::session) fn set_open_steps(&mut self, run: &Run, records: Vec<RecordId>) {
+    pub(super) fn set_open_steps(&mut self, run: &Run, records: Vec<RecordId>) {
         self.chosen = Some((run.position(), records));
     }
 
     /// A record of each step that is open in an overview.
-    pub(in crate::session) fn open_steps(
+    pub(super) fn open_steps(
         &self,
         story: &Story,
         position: u32,

@@ -15,7 +15,7 @@ const LIVE_STEPS_MAX: usize = 12;
 
 /// The end of the story as it was at the cursor.
 #[derive(Default)]
-pub(in crate::session) struct PresentCache(RefCell<Option<Present>>);
+pub(super) struct PresentCache(RefCell<Option<Present>>);
 
 struct Present {
     scenario: ScenarioCacheKey,
@@ -26,22 +26,71 @@ struct Present {
 }
 
 impl Session {
+    /// The scenario's title or, for a changed run, one that says what happens.
+    pub fn title(&self) -> String {
+        let uses_story_title =
+            self.is_story_current() && !self.player.has_guide() && !self.document.is_guide_acting();
+        let title = if uses_story_title {
+            &self.view.story.episodes().title
+        } else {
+            self.run().scenario().name()
+        };
+        title.to_string()
+    }
+
+    /// The title above the diagram, in the user's words. A scenario's title often answers a guide's
+    /// question, so the lab's stands in for it meanwhile.
+    pub fn shown_title(&self) -> String {
+        if self.view.question.is_open() {
+            return self.lab().spec().title.into();
+        }
+        self.run().scenario().replacements().apply(&self.title())
+    }
+
+    /// What a built-in scenario is about, or how things stand at the cursor in any other run.
+    pub fn subtitle(&self) -> String {
+        let scenario = self.run().scenario();
+        if let Some(subtitle) = scenario.subtitle() {
+            return subtitle.into();
+        }
+        if self.is_holding() && self.lists_held_messages() {
+            return "Messages are held. Nothing arrives, and no timer fires, until you choose it."
+                .into();
+        }
+        if self.is_prepared() || self.view.story.current_step(self.run()).is_none() {
+            let builtin = self.document.builtin();
+            return builtin
+                .map_or(self.lab().spec().says, |builtin| builtin.watch)
+                .into();
+        }
+        self.story_at_cursor().outcome.clone()
+    }
+
+    /// The subtitle of the whole run, wherever the cursor is.
+    pub fn closing_subtitle(&self) -> String {
+        if self.is_prepared() || self.run().scenario().subtitle().is_some() {
+            self.subtitle()
+        } else {
+            self.view.story.episodes().outcome.clone()
+        }
+    }
+
     /// Whether an author has chosen the run and its words.
-    pub(in crate::session) fn is_prepared(&self) -> bool {
-        let is_example = self.story.is_builtin() && !self.live.has_started;
-        is_example || self.overview.has_guide()
+    pub(super) fn is_prepared(&self) -> bool {
+        let is_example = self.view.story.is_builtin() && !self.player.has_been_live();
+        is_example || self.player.has_guide()
     }
 
     /// It may lack all but its last steps.
-    pub(in crate::session) fn story_at_cursor(&self) -> Arc<Story> {
-        let whole = self.story.episodes();
-        let position = self.run.position();
+    fn story_at_cursor(&self) -> Arc<Story> {
+        let whole = self.view.story.episodes();
+        let position = self.run().position();
         if position >= whole.log.record_count() || !self.is_story_current() {
             return Arc::clone(whole);
         }
-        let scenario = self.scenario_cache_key();
-        let last_news = self.index.last_in_foreground(position);
-        let mut cache = self.present.0.borrow_mut();
+        let scenario = self.document.scenario_cache_key();
+        let last_news = self.index().last_in_foreground(position);
+        let mut cache = self.view.present.0.borrow_mut();
         cache.take_if(|present| present.scenario != scenario);
         if let Some(present) = cache
             .as_ref()
@@ -52,10 +101,10 @@ impl Session {
 
         let mut builder = cache
             .take()
-            .map_or_else(|| StoryBuilder::new(&self.run), |present| present.builder);
+            .map_or_else(|| StoryBuilder::new(self.run()), |present| present.builder);
         let begun = whole.steps.partition_point(|step| step.first < position);
         let latest = &whole.steps[begun.saturating_sub(StoryBuilder::OPEN_STEPS + 1)..begun];
-        let story = Arc::new(builder.extend(&self.run, latest.to_vec(), position));
+        let story = Arc::new(builder.extend(self.run(), latest.to_vec(), position));
         *cache = Some(Present {
             scenario,
             last_news,
@@ -68,20 +117,20 @@ impl Session {
     /// The number of steps that may be shown. Someone who has paused and gone back also gets those
     /// that they have seen, in order to return to them.
     pub fn revealed_step_count(&self) -> usize {
-        let steps = self.story.steps();
+        let steps = self.view.story.steps();
         if self.is_prepared() {
             steps.len()
-        } else if self.playback.is_playing() {
-            steps.partition_point(|step| step.event.id < self.run.position())
+        } else if self.player.playback.is_playing() {
+            steps.partition_point(|step| step.event.id < self.run().position())
         } else {
-            steps.partition_point(|step| step.event.id < self.run.trace().len())
+            steps.partition_point(|step| step.event.id < self.run().trace().len())
         }
     }
 
     /// The indices of the steps under "What happens".
     pub fn listed_steps(&self) -> Range<usize> {
         let count = self.revealed_step_count();
-        if self.playback.is_live() {
+        if self.player.playback.is_live() {
             count.saturating_sub(LIVE_STEPS_MAX)..count
         } else {
             0..count
@@ -90,10 +139,10 @@ impl Session {
 
     /// The first record of a step, if it is automatic and the user has not seen its end.
     fn start_if_unfinished(&self, index: usize) -> Option<RecordId> {
-        let step = self.story.automatic_step(index)?;
+        let step = self.view.story.automatic_step(index)?;
         let last = step.clauses.last()?.record;
-        let is_current = (step.first + 1..=last).contains(&self.run.position());
-        let is_unfinished = is_current || last >= self.run.trace().len();
+        let is_current = (step.first + 1..=last).contains(&self.run().position());
+        let is_unfinished = is_current || last >= self.run().trace().len();
         (is_unfinished && !self.is_prepared()).then_some(step.first)
     }
 
@@ -109,20 +158,21 @@ impl Session {
 
     pub fn step_text(&self, index: usize) -> String {
         match self.start_if_unfinished(index) {
-            Some(first) if !self.story.has_own_text(index) => {
+            Some(first) if !self.view.story.has_own_text(index) => {
                 let step = self.step_so_far(first);
                 let text = step.as_ref().map_or(UNTOLD, |step| &step.text);
-                self.run.scenario().replacements().apply(text)
+                self.run().scenario().replacements().apply(text)
             }
-            _ => self.story.steps()[index].event.step.says.clone(),
+            _ => self.view.story.steps()[index].event.step.says.clone(),
         }
     }
 
     /// The different sentences of the last steps that have begun, each with its step's index.
     pub fn latest_sentences(&self) -> Vec<(usize, String)> {
         let end = self
+            .view
             .story
-            .current_step(&self.run)
+            .current_step(self.run())
             .map_or(0, |last| last + 1);
         let mut sentences = Vec::new();
         for index in end.saturating_sub(StoryBuilder::OPEN_STEPS)..end {
@@ -136,15 +186,16 @@ impl Session {
         sentences
     }
 
-    pub(in crate::session) fn heading_at_cursor(&self, index: usize) -> StepHeading {
+    pub(super) fn heading_at_cursor(&self, index: usize) -> StepHeading {
         if index >= self.revealed_step_count() {
-            return self.story.heading_from(index, None);
+            return self.view.story.heading_from(index, None);
         }
         match self.start_if_unfinished(index) {
             Some(first) => self
+                .view
                 .story
                 .heading_from(index, self.step_so_far(first).as_ref()),
-            None => self.story.heading(index),
+            None => self.view.story.heading(index),
         }
     }
 }

@@ -76,14 +76,14 @@ impl SearchState {
     }
 
     /// Resumes the search if the trace has changed.
-    pub(in crate::session) fn refresh(&mut self, run: &Run) {
+    pub(super) fn refresh(&mut self, run: &Run) {
         let version = (run.trace().len(), run.trace().revision());
         self.done &= self.trace_version == version;
         self.trace_version = version;
     }
 
     /// Searches until `should_yield` returns true. Returns whether records remain.
-    pub(in crate::session) fn advance(
+    pub(super) fn advance(
         &mut self,
         run: &Run,
         index: &DiagramIndex,
@@ -99,11 +99,7 @@ impl SearchState {
     }
 
     /// Moves on from the current hit, or else from the event at the cursor.
-    pub(in crate::session) fn next_hit(
-        &mut self,
-        cursor: Option<RecordId>,
-        forward: bool,
-    ) -> Option<RecordId> {
+    pub(super) fn next_hit(&mut self, cursor: Option<RecordId>, forward: bool) -> Option<RecordId> {
         let hit = self.search.next(self.current_hit.or(cursor), forward)?;
         self.current_hit = Some(hit);
         Some(hit)

@@ -64,7 +64,7 @@ impl Selection {
     }
 
     /// The event whose causal past and future are highlighted.
-    pub(in crate::session) fn focus(&self) -> Option<RecordId> {
+    pub(super) fn focus(&self) -> Option<RecordId> {
         match self.selected[1] {
             // The pointer is still on the event just clicked, which must not hide the comparison.
             Some(_) => self.hover.filter(|id| !self.selected.contains(&Some(*id))),
@@ -80,7 +80,7 @@ impl Selection {
         self.pointed_message
     }
 
-    pub(in crate::session) fn point_at_message(&mut self, message: Option<(MessageId, u16)>) {
+    pub(super) fn point_at_message(&mut self, message: Option<(MessageId, u16)>) {
         self.pointed_message = message;
     }
 

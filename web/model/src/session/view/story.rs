@@ -88,7 +88,7 @@ impl StoryState {
         &self.problems
     }
 
-    pub(in crate::session) fn episodes(&self) -> &Arc<Story> {
+    pub(super) fn episodes(&self) -> &Arc<Story> {
         &self.episodes
     }
 
@@ -101,17 +101,12 @@ impl StoryState {
         self.known_records.is_some()
     }
 
-    pub(in crate::session) fn is_for(&self, key: ScenarioCacheKey) -> bool {
+    pub(super) fn is_for(&self, key: ScenarioCacheKey) -> bool {
         self.key.is_some_and(|(scenario, _)| scenario == key)
     }
 
     /// Whether the story needs an update. While the page is busy, new records alone are no reason.
-    pub(in crate::session) fn is_outdated(
-        &self,
-        run: &Run,
-        key: ScenarioCacheKey,
-        is_busy: bool,
-    ) -> bool {
+    pub(super) fn is_outdated(&self, run: &Run, key: ScenarioCacheKey, is_busy: bool) -> bool {
         let has_grown = self
             .known_records
             .is_some_and(|known| run.trace().len() > known);
@@ -119,7 +114,7 @@ impl StoryState {
     }
 
     /// Whether the story does not cover a record yet.
-    pub(in crate::session) fn lacks(&self, id: RecordId) -> bool {
+    pub(super) fn lacks(&self, id: RecordId) -> bool {
         id >= self.episodes.log.record_count()
     }
 
@@ -229,23 +224,23 @@ impl StoryState {
     }
 
     /// The story's own version of a step, unless an author has chosen its event.
-    pub(in crate::session) fn automatic_step(&self, index: usize) -> Option<&story::StoryStep> {
+    pub(super) fn automatic_step(&self, index: usize) -> Option<&story::StoryStep> {
         let event = &self.steps[index].event;
         let step = &self.episodes.steps[self.episodes.step_at(event.id)?];
         (event.is_automatic() && step.first == event.id).then_some(step)
     }
 
     /// Whether the scenario or its script has a sentence for a step.
-    pub(in crate::session) fn has_own_text(&self, index: usize) -> bool {
+    pub(super) fn has_own_text(&self, index: usize) -> bool {
         self.steps[index].is_from_script || self.automatic_step(index).is_none()
     }
 
-    pub(in crate::session) fn heading(&self, index: usize) -> StepHeading {
+    pub(super) fn heading(&self, index: usize) -> StepHeading {
         self.heading_from(index, self.automatic_step(index))
     }
 
     /// Without `words`, the heading is only a number.
-    pub(in crate::session) fn heading_from(
+    pub(super) fn heading_from(
         &self,
         index: usize,
         words: Option<&story::StoryStep>,
@@ -262,7 +257,7 @@ impl StoryState {
 
     /// The headings of the automatic steps after `from` that an author has replaced. They keep
     /// their room, because the next action brings them back.
-    pub(in crate::session) fn replaced_headings(&self, from: RecordId) -> Vec<StepHeading> {
+    pub(super) fn replaced_headings(&self, from: RecordId) -> Vec<StepHeading> {
         let mut headings = Vec::new();
         let all = &self.episodes.steps;
         for (index, step) in all
@@ -286,7 +281,7 @@ impl StoryState {
     }
 
     /// The indices of the steps that cover some records.
-    pub(in crate::session) fn steps_among(&self, records: Range<RecordId>) -> Range<usize> {
+    pub(super) fn steps_among(&self, records: Range<RecordId>) -> Range<usize> {
         let count_before = |id: RecordId| self.steps.partition_point(|step| step.event.id < id);
         count_before(records.start).saturating_sub(1)..count_before(records.end)
     }

@@ -80,7 +80,7 @@ impl Viewport {
     }
 
     /// Returns whether the window may adapt to the framing, because the user has not chosen it.
-    pub(in crate::session) fn set_framing(
+    pub(super) fn set_framing(
         &mut self,
         run: &Run,
         framing: Option<&Framing>,
@@ -102,7 +102,7 @@ impl Viewport {
         }
     }
 
-    pub(in crate::session) fn overview(&self) -> Option<&OverviewPlan> {
+    pub(super) fn overview(&self) -> Option<&OverviewPlan> {
         self.scale().and(self.overview.as_deref())
     }
 
@@ -126,7 +126,7 @@ impl Viewport {
         self.window = (self.units(from), self.units(from + span));
     }
 
-    pub(in crate::session) fn fraction_of_px(&self, px: f64) -> f64 {
+    pub(super) fn fraction_of_px(&self, px: f64) -> f64 {
         let (from, span) = self.window_px();
         (px - from) / span
     }
@@ -152,7 +152,7 @@ impl Viewport {
     }
 
     /// Shows the scale at its own size, and keeps the window's start if the run does not fit.
-    pub(in crate::session) fn restore_natural_span(&mut self, run: &Run) {
+    pub(super) fn restore_natural_span(&mut self, run: &Run) {
         if self.axis == Axis::Story
             && let Some((scale, axis_px)) = self.fitted.clone()
         {
@@ -216,7 +216,7 @@ impl Viewport {
     }
 
     /// Jumps to the cursor if it is out of view. Returns whether it was.
-    pub(in crate::session) fn reveal(&mut self, now: f64, has_future: bool) -> bool {
+    pub(super) fn reveal(&mut self, now: f64, has_future: bool) -> bool {
         let is_out_of_view = !self.contains(now);
         if is_out_of_view {
             let fraction = if has_future {
@@ -230,7 +230,7 @@ impl Viewport {
     }
 
     /// Scrolls with the cursor, unless the rest of the run is already in view.
-    pub(in crate::session) fn scroll_with_cursor(&mut self, now: f64, until_us: f64) {
+    pub(super) fn scroll_with_cursor(&mut self, now: f64, until_us: f64) {
         let fraction = self.fraction_of_px(self.px(self.clamped(now)));
         let shows_end = match self.scale() {
             Some(scale) => self.window.1 >= scale.range().1,
@@ -262,7 +262,7 @@ impl Viewport {
     }
 
     /// Position within the window, from 0 to 1; 0.5 if out of view.
-    pub(in crate::session) fn fraction_of(&self, at: f64) -> f64 {
+    pub(super) fn fraction_of(&self, at: f64) -> f64 {
         let fraction = self.fraction_of_px(self.px(self.clamped(at)));
         if (0.0..=1.0).contains(&fraction) {
             fraction
@@ -272,12 +272,12 @@ impl Viewport {
     }
 
     /// Moves the window by a fraction of its width.
-    pub(in crate::session) fn pan(&mut self, fraction: f64) {
+    pub(super) fn pan(&mut self, fraction: f64) {
         self.set_window_px(self.px_at_fraction(fraction), self.window_px().1);
         self.follows_cursor = false;
     }
 
-    pub(in crate::session) fn resume_following(&mut self, now: f64) {
+    pub(super) fn resume_following(&mut self, now: f64) {
         self.follows_cursor = true;
         if !self.contains(now) {
             self.place(now, CURSOR_FRACTION_RESUMED);
@@ -318,7 +318,7 @@ impl Viewport {
         (width_px - self.width_px).abs() >= 1.0
     }
 
-    pub(in crate::session) fn fraction_of_units(&self, units: f64) -> f64 {
+    pub(super) fn fraction_of_units(&self, units: f64) -> f64 {
         self.fraction_of_px(self.px(units))
     }
 
@@ -341,7 +341,7 @@ impl Viewport {
         }
     }
 
-    pub(in crate::session) fn width_px(&self) -> f64 {
+    pub(super) fn width_px(&self) -> f64 {
         self.width_px
     }
 
@@ -349,11 +349,11 @@ impl Viewport {
         &self.default_view
     }
 
-    pub(in crate::session) fn returns_to_story(&self) -> bool {
+    pub(super) fn returns_to_story(&self) -> bool {
         self.returns_to_story
     }
 
-    pub(in crate::session) fn set_returns_to_story(&mut self, returns_to_story: bool) {
+    pub(super) fn set_returns_to_story(&mut self, returns_to_story: bool) {
         self.returns_to_story = returns_to_story;
     }
 
@@ -409,7 +409,7 @@ impl Viewport {
     }
 
     /// Adapts the window to a new width. Returns false if that takes a new framing instead.
-    pub(in crate::session) fn resize(&mut self, run: &Run, width_px: f64, now: f64) -> bool {
+    pub(super) fn resize(&mut self, run: &Run, width_px: f64, now: f64) -> bool {
         let is_default_window = self.window == self.default_window(run);
         let ratio = width_px / self.width_px.max(1.0);
         self.width_px = width_px;
@@ -480,10 +480,7 @@ pub(in crate::session) fn initial_axis(default: &DefaultView) -> Axis {
 }
 
 /// The window that shows a range and differs least from `window`.
-pub(in crate::session) fn window_covering(
-    window: (f64, f64),
-    (from, to): (f64, f64),
-) -> (f64, f64) {
+pub(super) fn window_covering(window: (f64, f64), (from, to): (f64, f64)) -> (f64, f64) {
     if window.0 <= from && to <= window.1 {
         return window;
     }

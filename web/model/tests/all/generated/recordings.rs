@@ -90,11 +90,11 @@ fn visit_program(lab: &str) -> Result<Vec<LinkTarget>, String> {
             Session::new(BUILT_IN, scenario.clone()),
             Session::open_ended(BUILT_IN, scenario),
         ] {
-            if !session.is_gallery_algorithm() {
+            if !session.document.is_gallery_algorithm() {
                 // It opens with the editor, and so waits for everything.
                 return Ok(Vec::new());
             }
-            let link = LinkTarget::Run(session.scenario().to_json_line());
+            let link = LinkTarget::Run(session.document.scenario().to_json_line());
             if !links.contains(&link) {
                 links.push(link);
                 visit_run(session);
@@ -105,20 +105,20 @@ fn visit_program(lab: &str) -> Result<Vec<LinkTarget>, String> {
 }
 
 fn visit_run(mut session: Session) {
-    session.set_diagram_length(1_000.0);
-    session.playback.pause();
+    session.viewer().set_diagram_length(1_000.0);
+    session.player.playback.pause();
     look_at_views(&session);
-    session.seek_time(session.end_us());
+    session.viewer().seek_end();
     look_at_views(&session);
     for id in session.run().trace().ids() {
-        session.seek_event(id);
+        session.viewer().seek_event(id);
         session.debugger().handler(id);
         look_at_views(&session);
     }
 }
 
 fn look_at_views(session: &Session) {
-    session.panels();
+    session.document.panels();
     session.debugger().process_variables();
 }
 
@@ -157,13 +157,15 @@ fn play_paxos() {
 
     let builtin = labs::find("program/paxos").unwrap().spec().scenarios[0].json();
     let mut session = Session::new(BUILT_IN, labs::parse(&builtin).unwrap());
-    session.set_diagram_length(390.0);
+    session.viewer().set_diagram_length(390.0);
     for fraction in [0.137, 0.5, 1.0, 0.0] {
-        session.seek_time(session.end_us() * fraction);
-        assert!(!session.panels().is_empty());
+        let at_us = session.end_us() * fraction;
+        session.viewer().seek_time(at_us);
+        assert!(!session.document.panels().is_empty());
         assert_eq!(session.run().cards().unwrap().cards[0].rows.len(), 3);
     }
     let sentences: Vec<&str> = session
+        .view
         .story
         .steps()
         .iter()

@@ -56,7 +56,10 @@ fn a_run_a_program_and_an_experiment_open() {
         assert_same_run(&mut tab, STORAGE);
 
         open_item(&mut tab, Kind::Program, "Untitled");
-        assert_contains(tab.session().program().unwrap().source, "self.count = 2");
+        assert_contains(
+            tab.session().document.program().unwrap().source,
+            "self.count = 2",
+        );
 
         open_item(&mut tab, Kind::Experiment, "Zoë’s messages & processes");
         tab.wait_until(|tab| !tab.page.experiment.is_running());
@@ -110,7 +113,7 @@ fn replaced_words_come_back() {
         let session = tab.session();
         let replacements = session.run().scenario().replacements();
         assert_eq!(json!(replacements.pairs()), expected(&name)["labels"]);
-        let first_step = &session.story.steps()[0].event.step;
+        let first_step = &session.view.story.steps()[0].event.step;
         assert_eq!(first_step.says, "S2 menang – “pertama”.", "{name}");
     }
 }
@@ -120,7 +123,7 @@ fn live_links_keep_running_and_a_paused_one_gives_the_same_run() {
     for name in ["834d38b9/live.link", "834d38b9/live-requests.link"] {
         let mut tab = open(name);
         let before = action_count(&tab);
-        tab.wait_until(|tab| tab.session().playback.is_live());
+        tab.wait_until(|tab| tab.session().player.playback.is_live());
         tab.wait_ms(6_000.0);
         assert_eq!(
             action_count(&tab) > before,

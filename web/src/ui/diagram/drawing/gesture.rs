@@ -7,7 +7,7 @@ use lightcone_base::format::format_ms;
 use lightcone_diagram::scene::{Point, Scene};
 use lightcone_model::page::command::Command;
 use lightcone_model::session::{
-    DrawCommand, LanePoint, Session, SessionCommand, first_free_point, lane_point_of, message_text,
+    DrawCommand, LanePoint, Session, ViewCommand, first_free_point, lane_point_of, message_text,
     unused_message_text,
 };
 use lightcone_trace::{NodeId, RecordId, RecordKind};
@@ -117,9 +117,9 @@ impl DrawGesture {
             let (start, _) = self.scene.along(self.start);
             let (current, _) = self.scene.along(self.current);
             let (_, plot_length) = self.scene.plot_span();
-            let pan = SessionCommand::Pan(((start - current) / plot_length).into());
+            let pan = ViewCommand::Pan(((start - current) / plot_length).into());
             return GestureOutcome {
-                command: Some(Command::Session(pan)),
+                command: Some(Command::View(pan)),
                 label: None,
             };
         };
@@ -176,17 +176,18 @@ impl DrawGesture {
                     }),
                 }
             }
-            (event, ..) => command(Command::Session(SessionCommand::Select(event))),
+            (event, ..) => command(Command::View(ViewCommand::Select(event))),
         }
     }
 
     pub(super) fn render_preview(&self, s: &Session) -> Html {
-        let name = |lane_point: LanePoint| s.process_name(lane_point.node);
+        let name = |lane_point: LanePoint| s.document.process_name(lane_point.node);
         let point = |lane_point: LanePoint| {
             self.scene.along((
                 fraction_to_px(
                     self.scene.plot_span(),
-                    s.viewport
+                    s.view
+                        .viewport
                         .fraction_of_time(s.run(), s.index(), lane_point.at_us as f64),
                 ),
                 self.scene.lanes[usize::from(lane_point.node)],

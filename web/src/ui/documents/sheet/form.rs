@@ -18,8 +18,8 @@ use yew::prelude::*;
 
 /// A task from the open lab. Successive tasks get different kinds.
 pub(super) fn new_task(s: &Session, index: usize) -> Task {
-    let source = match s.program() {
-        Some(_) => TaskSource::Run(s.scenario().to_json_line()),
+    let source = match s.document.program() {
+        Some(_) => TaskSource::Run(s.document.scenario().to_json_line()),
         None => TaskSource::Lab(s.lab().spec().id.into()),
     };
     let kinds = exercise_kinds(&source);
@@ -362,7 +362,7 @@ fn render_source_select(
         let task = &mut spec.tasks[i];
         task.source = match LABS.get(n) {
             Some(lab) => TaskSource::Lab(lab.spec().id.into()),
-            None => TaskSource::Run(model.get().scenario().to_json_line()),
+            None => TaskSource::Run(model.get().document.scenario().to_json_line()),
         };
         let kinds = exercise_kinds(&task.source);
         if !kinds.contains(&task.kind) {

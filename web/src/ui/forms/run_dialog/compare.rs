@@ -25,7 +25,7 @@ struct CompareOption {
 
 #[component]
 pub(crate) fn CompareDialog(props: &ControlProps) -> Html {
-    let scenario = use_memo((), |()| props.model.get().scenario());
+    let scenario = use_memo((), |()| props.model.get().document.scenario());
     let options = use_memo((), |()| compare_options(&scenario));
     let selected = use_state(|| 0);
     let typed = use_state(|| None::<String>);

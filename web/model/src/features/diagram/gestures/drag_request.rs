@@ -97,7 +97,7 @@ pub fn begin_arrow(s: &Session, scene: &Scene, from: NodeId, start: Point, at: P
         let pressed_us = px_to_us(s, scene.plot_span(), pressed_px);
         (
             pressed_px,
-            Some(pressed_us.clamp(0.0, s.playback.view_us())),
+            Some(pressed_us.clamp(0.0, s.player.playback.view_us())),
         )
     } else {
         (cursor_px(s, scene).unwrap_or(pressed_px), None)
@@ -128,26 +128,33 @@ pub fn target_lane(scene: &Scene, drag: &ArrowDrag) -> Option<NodeId> {
 pub fn arrival_us(s: &Session, scene: &Scene, drag: &ArrowDrag) -> Option<u64> {
     let extent = scene.plot_span();
     let end = scene.along(drag.pointer).0;
-    if s.viewport.axis() == Axis::Logical || end < drag.pressed_px + CURSOR_SNAP_PX {
+    if s.view.viewport.axis() == Axis::Logical || end < drag.pressed_px + CURSOR_SNAP_PX {
         return None;
     }
 
     // After the last event, an unfitted story axis would turn a few pixels into seconds: continue
     // it evenly instead.
-    let known_us = s.playback.view_us().max(s.run().trace().last_us() as f64);
-    let known_fraction = s.viewport.fraction_of_time(s.run(), s.index(), known_us);
+    let known_us = s
+        .player
+        .playback
+        .view_us()
+        .max(s.run().trace().last_us() as f64);
+    let known_fraction = s
+        .view
+        .viewport
+        .fraction_of_time(s.run(), s.index(), known_us);
     let known_px = fraction_to_px(extent, known_fraction.max(s.cursor_fraction()));
-    let (window_start, window_end) = s.viewport.window();
+    let (window_start, window_end) = s.view.viewport.window();
     let (_, axis_px) = extent;
     let us_per_px = (window_end - window_start) / f64::from(axis_px);
-    let us = if end <= known_px || s.viewport.has_fitted_axis() {
+    let us = if end <= known_px || s.view.viewport.has_fitted_axis() {
         px_to_us(s, extent, end)
     } else {
         known_us + f64::from(end - known_px) * us_per_px
     };
 
     // A message takes at least a microsecond.
-    let sent_us = drag.start_us.unwrap_or(s.playback.view_us());
+    let sent_us = drag.start_us.unwrap_or(s.player.playback.view_us());
     (us >= sent_us + 1.0).then_some(us as u64)
 }
 
@@ -173,15 +180,23 @@ pub fn drop_command(
 /// Centre and size of each lane's ring at the cursor. There are none while playing, drawing or with
 /// a cut.
 pub fn cursor_rings(s: &Session, scene: &Scene) -> Vec<(Point, f32)> {
-    if s.playback.is_playing() || s.is_drawing() || s.cut.is_some() || scene.lanes.len() < 2 {
+    if s.player.playback.is_playing()
+        || s.is_drawing()
+        || s.view.cut.is_some()
+        || scene.lanes.len() < 2
+    {
         return Vec::new();
     }
     let Some(now) = cursor_px(s, scene) else {
         return Vec::new();
     };
 
-    let open =
-        |(node, _): &(usize, &f32)| !s.lane_settings.collapsed().contains(&(*node as NodeId));
+    let open = |(node, _): &(usize, &f32)| {
+        !s.view
+            .lane_settings
+            .collapsed()
+            .contains(&(*node as NodeId))
+    };
     // A ring is no wider than the gap to the nearest other lane.
     let diameter = |lane: f32| {
         scene
@@ -218,8 +233,8 @@ mod tests {
     #[test]
     fn a_line_begins_at_the_cursor_or_in_the_past_and_never_in_the_future() {
         let mut s = default_session();
-        s.playback.pause();
-        s.seek_time(60_000.0);
+        s.player.playback.pause();
+        s.viewer().seek_time(60_000.0);
         let scene = lay_out(s.run(), s.index(), &s.diagram_view(800.0, 400.0), s.frame());
         let rings: Vec<Point> = cursor_rings(&s, &scene)
             .into_iter()

@@ -43,7 +43,7 @@ mod tests {
         let before = scene(&s);
         // P1 between P2 and P3.
         let command = drop_command(&s, &before, 0, (20.0, before.lanes[1] + 3.0));
-        s.handle_view_command(command);
+        s.viewer().handle_view_command(command);
         assert_eq!(s.lanes(), [1, 0, 2]);
         let after = scene(&s);
         assert_eq!(
@@ -52,13 +52,13 @@ mod tests {
         );
         // Dropping a lane in place changes nothing.
         let command = drop_command(&s, &after, 0, (20.0, after.lanes[0]));
-        s.handle_view_command(command);
+        s.viewer().handle_view_command(command);
         assert_eq!(s.lanes(), [1, 0, 2]);
         let (command, disabled_reason) = move_lane_command(&s.lanes(), 0, false);
         assert_eq!(disabled_reason, None);
-        s.handle_view_command(command);
+        s.viewer().handle_view_command(command);
         assert!(
-            s.lane_settings.order().is_empty(),
+            s.view.lane_settings.order().is_empty(),
             "the order in which they are numbered is none"
         );
         let lanes = s.lanes();

@@ -35,13 +35,17 @@ pub fn fraction_to_px(extent: AxisExtent, fraction: f64) -> f32 {
 
 /// Converts a time to pixels; `None` on the logical axis, where messages cannot be dragged.
 pub fn time_to_px(s: &Session, extent: AxisExtent, us: f64) -> Option<f32> {
-    (s.viewport.axis() != Axis::Logical)
-        .then(|| fraction_to_px(extent, s.viewport.fraction_of_time(s.run(), s.index(), us)))
+    (s.view.viewport.axis() != Axis::Logical).then(|| {
+        fraction_to_px(
+            extent,
+            s.view.viewport.fraction_of_time(s.run(), s.index(), us),
+        )
+    })
 }
 
 /// Converts pixels to microseconds.
 pub fn px_to_us(s: &Session, extent: AxisExtent, along: f32) -> f64 {
-    s.viewport.time_at_fraction(
+    s.view.viewport.time_at_fraction(
         s.run(),
         s.index(),
         f64::from((along - extent.0) / extent.1.max(1.0)),
@@ -50,7 +54,7 @@ pub fn px_to_us(s: &Session, extent: AxisExtent, along: f32) -> f64 {
 
 /// The arrival time for a position, always after the cursor.
 pub fn arrival_time_at(s: &Session, extent: AxisExtent, along: f32) -> f64 {
-    px_to_us(s, extent, along).max(s.playback.view_us() + MIN_ARRIVAL_DELAY_US)
+    px_to_us(s, extent, along).max(s.player.playback.view_us() + MIN_ARRIVAL_DELAY_US)
 }
 
 /// The draggable messages.
@@ -173,7 +177,7 @@ pub fn arrowhead_at(
 
 /// The action that sets a message's arrival time.
 pub fn retime_command(s: &Session, arrow: &InFlightArrow, arrive_us: f64) -> Command {
-    let delay_us = (arrive_us - s.playback.view_us())
+    let delay_us = (arrive_us - s.player.playback.view_us())
         .max(MIN_ARRIVAL_DELAY_US)
         .round() as u64;
     let copies = s
@@ -229,9 +233,9 @@ mod tests {
     #[test]
     fn an_arrowhead_dragged_into_the_past_arrives_as_soon_as_possible() {
         let mut s = default_session();
-        s.seek_time(20_000.0);
+        s.viewer().seek_time(20_000.0);
         let plot = (100.0, 500.0);
-        s.apply_view_settings(&vec![
+        s.viewer().apply_view_settings(&vec![
             ("a".into(), "time".into()),
             ("w".into(), "0,50000".into()),
         ]);

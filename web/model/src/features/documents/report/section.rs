@@ -92,7 +92,7 @@ impl SavedRun {
             run.seek_time(run.scenario().until_us, RECORDS_AHEAD);
         }
         run.extend(run.now_us());
-        let mut endless = s.scenario();
+        let mut endless = s.document.scenario();
         endless.until_us = 0;
         let level = s.effective_detail();
         SavedRun {
@@ -100,11 +100,11 @@ impl SavedRun {
             fingerprint: xxh64(endless.to_json_line().as_bytes(), 0),
             origin: format!("{}.{}", s.lab().spec().id, run.scenario().name()),
             title: s.title(),
-            is_program: s.program().is_some(),
+            is_program: s.document.program().is_some(),
             records: run.trace().len(),
-            axis: name_of(&AXIS_NAMES, s.viewport.axis()).into(),
-            labels: name_of(&CLOCK_LABEL_NAMES, s.detail.clock_labels()).into(),
-            detail: name_of(&DETAIL_NAMES, s.detail.is_summary().then_some(level)).into(),
+            axis: name_of(&AXIS_NAMES, s.view.viewport.axis()).into(),
+            labels: name_of(&CLOCK_LABEL_NAMES, s.view.detail.clock_labels()).into(),
+            detail: name_of(&DETAIL_NAMES, s.view.detail.is_summary().then_some(level)).into(),
             visible: s.visible_records(),
             run: Ok(run).into(),
             figures: RefCell::default(),

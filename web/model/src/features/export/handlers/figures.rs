@@ -17,9 +17,9 @@ use lightcone_diagram::svg::write_plain;
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{FigurePreset, OmittedTexts};
 use lightcone_export::ExportFormat;
-use lightcone_export::picture::sentences::IncludedPicture;
+use lightcone_export::picture::sentences::{self, IncludedPicture};
 use lightcone_export::picture::source::attach_to_svg;
-use lightcone_export::picture::{sentences, tex, typst};
+use lightcone_export::picture::{tex, typst};
 use lightcone_figures::ViewName;
 use lightcone_figures::experiment::lay_out_figure;
 use lightcone_figures::slides::SlideFormat;
@@ -36,7 +36,7 @@ pub(super) fn export_diagram(page: &Page, options: &ExportOptions, destination: 
         stem: diagram_file_stem(&s, options),
         // The diagram's SVG has its scenario already, with speaker notes on request.
         source: if options.format != ExportFormat::Svg {
-            figure_source(&s.scenario())
+            figure_source(&s.document.scenario())
         } else {
             None
         },
@@ -111,7 +111,7 @@ pub(super) fn export_view(
             paginate: None,
             title,
             stem,
-            source: figure_source(&page.store.read().scenario()),
+            source: figure_source(&page.store.read().document.scenario()),
             write_svg: &|scene| write_plain(scene, options.theme, title),
         },
         options,
@@ -131,7 +131,11 @@ pub(super) fn export_comparison(
         Ok(comparison) => comparison,
         Err(problem) => return page.notices.error(problem),
     };
-    let title = s.compared_names().unwrap_or_default().join(" and ");
+    let title = s
+        .document
+        .compared_names()
+        .unwrap_or_default()
+        .join(" and ");
     let figure = Figure {
         scene: comparison.scene(),
         paginate: Some(&|| comparison.pages()),
@@ -260,7 +264,7 @@ pub(super) fn save_slides(page: &mut Page, format: SlideFormat, theme: Theme, vi
                 theme,
                 title: s.title(),
                 stem: format!("{}-slides", file_stem(&s)),
-                source: figure_source(&s.scenario()),
+                source: figure_source(&s.document.scenario()),
             };
             page.platform
                 .download_slides(deck, page.callback(Message::error));

@@ -13,7 +13,7 @@ const PLACEHOLDER_SCREEN_SIZE: (f32, f32) = (1.0, 1.0);
 /// zoomed to it.
 #[split_point("tools")]
 pub fn printable_figure_html(s: &Session, base_url: &str) -> String {
-    let range = if s.viewport.follows_cursor() {
+    let range = if s.view.viewport.follows_cursor() {
         ExportRange::Highlights
     } else {
         ExportRange::Visible

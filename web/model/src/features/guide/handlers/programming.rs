@@ -27,9 +27,9 @@ pub(super) fn open_task_program(page: &mut Page) {
     // A text that hangs must leave the page usable.
     let _non_blocking = page.platform.limit_program_time(PROGRAM_COMMAND_BUDGET_MS);
     // Undo must not lead to the starter code, which would replace the student's program.
-    page.store.change(|s| s.set_guide_acting(true));
+    page.store.change(|s| s.document.set_guide_acting(true));
     program::apply_program_source(page, text);
-    page.store.change(|s| s.set_guide_acting(false));
+    page.store.change(|s| s.document.set_guide_acting(false));
     page.screen.sheet = Sheet::Code;
 }
 

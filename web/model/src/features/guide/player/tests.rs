@@ -1,8 +1,7 @@
 //! Guides played without a browser.
 
 use super::*;
-use lightcone_labs as labs;
-use lightcone_labs::BUILT_IN;
+use lightcone_labs::{self as labs, BUILT_IN};
 
 fn players() -> Vec<(GuidePlayer, Session)> {
     let files = lightcone_test_support::guide_texts();
@@ -23,8 +22,8 @@ fn session_snapshot(s: &Session) -> (u64, u32, u32, Vec<RecordId>, Option<Record
         s.run().hash(),
         s.run().position(),
         s.run().trace().len(),
-        s.selection.highlighted().to_vec(),
-        s.question.clocks_hidden_from(),
+        s.view.selection.highlighted().to_vec(),
+        s.view.question.clocks_hidden_from(),
     )
 }
 
@@ -59,13 +58,13 @@ fn a_step_looks_the_same_forward_backward_and_directly() {
 #[ignore = "long: cargo xtask test runs it"]
 fn a_guides_changes_are_one_undo_step_after_the_users_own() {
     for (mut player, mut s) in players() {
-        s.seek_time(10_000.0);
+        s.viewer().seek_time(10_000.0);
         let name = s.run().names()[0].clone();
         let crash = |name: &str| format!("{{\"crash\":{{\"node\":\"{name}\"}}}}");
         s.apply_action_json(&crash(&name))
             .expect("the action is valid");
         let user_scenario = s.run().scenario().clone();
-        let at_us = s.playback.view_us();
+        let at_us = s.player.playback.view_us();
         for i in 0..player.guide.steps.len() {
             player
                 .go_to_step(&mut s, i, false)
@@ -77,7 +76,7 @@ fn a_guides_changes_are_one_undo_step_after_the_users_own() {
         assert_ne!(*s.run().scenario(), user_scenario);
         assert_eq!(s.undo().as_deref(), Some("the guide's changes"));
         assert_eq!(
-            (s.run().scenario(), s.playback.view_us()),
+            (s.run().scenario(), s.player.playback.view_us()),
             (&user_scenario, at_us),
             "{}",
             player.source
@@ -88,7 +87,7 @@ fn a_guides_changes_are_one_undo_step_after_the_users_own() {
         player
             .go_to_step(&mut s, 0, false)
             .expect("the guide has this step");
-        s.playback.pause();
+        s.player.playback.pause();
         let name = s.run().names()[1].clone();
         s.apply_action_json(&crash(&name))
             .expect("the action is valid");
@@ -111,8 +110,8 @@ fn a_step_simulates_ahead_only_to_the_events_it_mentions() {
                 .expect("the guide has this step");
             let now_us = s.run().now_us();
             let mut ringed_us = 0;
-            if s.question.open().is_none() {
-                for &id in s.selection.highlighted().iter() {
+            if s.view.question.open().is_none() {
+                for &id in s.view.selection.highlighted().iter() {
                     ringed_us = ringed_us.max(s.run().trace().record(id).at_us);
                 }
             }
@@ -152,7 +151,7 @@ fn answers_are_checked_and_remembered_and_clocks_are_hidden_until_then() {
                 .question
                 .as_ref()
                 .is_some_and(|ask| ask.query.is_clock());
-            assert_eq!(s.question.clocks_hidden_from().is_some(), clock);
+            assert_eq!(s.view.question.clocks_hidden_from().is_some(), clock);
             assert!(player.has_unrevealed_solution());
             assert_eq!(
                 player.submit_answer(&mut s, vec!["nothing".into()], false),
@@ -161,13 +160,19 @@ fn answers_are_checked_and_remembered_and_clocks_are_hidden_until_then() {
             assert_eq!(player.progress[i].status, AnswerStatus::Wrong);
             player.submit_answer(&mut s, answer.correct_input(), false);
             assert_eq!(
-                (player.progress[i].status, s.question.clocks_hidden_from()),
+                (
+                    player.progress[i].status,
+                    s.view.question.clocks_hidden_from()
+                ),
                 (AnswerStatus::Right, None)
             );
             assert!(!player.has_unrevealed_solution() && !player.has_deviated(&s));
             player.go_to_step(&mut s, i, false).expect("again");
             assert_eq!(
-                (player.progress[i].status, s.question.clocks_hidden_from()),
+                (
+                    player.progress[i].status,
+                    s.view.question.clocks_hidden_from()
+                ),
                 (AnswerStatus::Right, None)
             );
         }
@@ -222,8 +227,8 @@ fn playing_stops_where_the_guide_wants_it() {
         .go_to_step(&mut s, with_play, true)
         .expect("the guide has this step")
         .expect("the step has an animation");
-    assert!(s.playback.is_playing());
-    while s.playback.view_us() < target.at_us as f64 {
+    assert!(s.player.playback.is_playing());
+    while s.player.playback.view_us() < target.at_us as f64 {
         s.tick(0.016);
     }
     target.jump(&mut s);
@@ -245,7 +250,8 @@ fn a_guide_in_the_first_released_form_plays() {
         .go_to_step(&mut s, 0, false)
         .expect("the guide has this step");
     assert!(
-        s.selection
+        s.view
+            .selection
             .highlighted()
             .iter()
             .map(|id| s.run().label(*id))

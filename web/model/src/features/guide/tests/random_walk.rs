@@ -4,7 +4,8 @@
 use crate::features::guide::{
     GuideCommand, GuidePlayer, GuideResults, GuideSource, PlaybackTarget,
 };
-use crate::session::{Session, SessionCommand};
+use crate::page::command::Command;
+use crate::session::{LiveCommand, PlayerCommand, Session, ViewCommand};
 use lightcone_base::random::{Purpose, in_range, random_u64};
 use lightcone_diagram::Axis;
 use lightcone_guides::Guide;
@@ -72,28 +73,29 @@ impl RandomWalker {
     fn assert_fresh_session(&mut self, context: &str) {
         let s = &mut self.session;
         assert!(
-            s.selection.highlighted().is_empty() && s.question.clocks_hidden_from().is_none(),
+            s.view.selection.highlighted().is_empty()
+                && s.view.question.clocks_hidden_from().is_none(),
             "{context}: a guide's signs live on"
         );
         assert!(
-            s.selection.selected() == [None, None] && s.selection.hover().is_none(),
+            s.view.selection.selected() == [None, None] && s.view.selection.hover().is_none(),
             "{context}: something is chosen"
         );
         assert!(
-            s.comparison().is_none() && s.playback.long_seek_target_us().is_none(),
+            s.document.comparison().is_none() && s.player.playback.long_seek_target_us().is_none(),
             "{context}: work goes on"
         );
         assert!(
-            s.search.is_none() && s.cut.is_none(),
+            s.view.search.is_none() && s.view.cut.is_none(),
             "{context}: a search or a cut is there"
         );
-        assert!(s.playback.is_playing(), "{context}: it stands still");
-        let before = s.playback.view_us();
+        assert!(s.player.playback.is_playing(), "{context}: it stands still");
+        let before = s.player.playback.view_us();
         for _ in 0..4 {
             s.tick(0.016);
         }
         assert!(
-            s.playback.view_us() > before,
+            s.player.playback.view_us() > before,
             "{context}: the clock does not run"
         );
         if let Some(player) = &self.player {
@@ -138,7 +140,7 @@ impl RandomWalker {
             GuideCommand::Leave => {
                 self.player = None;
                 self.target = None;
-                s.leave_guide_step();
+                s.viewer().leave_guide_step();
                 return;
             }
             _ => player.current_step,
@@ -158,28 +160,34 @@ impl RandomWalker {
     fn apply_random_command(&mut self) {
         let node = self.random_index(self.session.run().names().len()) as u16;
         let event = self.random_index(self.session.run().trace().len().max(1) as usize) as u32;
-        let commands = [
-            SessionCommand::TogglePlay,
-            SessionCommand::Step { forward: true },
-            SessionCommand::Step { forward: false },
-            SessionCommand::SeekEdge { end: false },
-            SessionCommand::Select(Some(event)),
-            SessionCommand::Hover(Some(event)),
-            SessionCommand::SetAxis(Axis::Logical),
-            SessionCommand::SetAxis(Axis::Story),
-            SessionCommand::SetClockLabels(ClockLabels::Vector),
-            SessionCommand::Speed { faster: true },
-            SessionCommand::Zoom {
+        let commands: [Command; 12] = [
+            PlayerCommand::TogglePlay.into(),
+            PlayerCommand::Step { forward: true }.into(),
+            PlayerCommand::Step { forward: false }.into(),
+            PlayerCommand::SeekEdge { end: false }.into(),
+            ViewCommand::Select(Some(event)).into(),
+            ViewCommand::Hover(Some(event)).into(),
+            ViewCommand::SetAxis(Axis::Logical).into(),
+            ViewCommand::SetAxis(Axis::Story).into(),
+            ViewCommand::SetClockLabels(ClockLabels::Vector).into(),
+            PlayerCommand::Speed { faster: true }.into(),
+            ViewCommand::Zoom {
                 factor: 0.5,
                 centre: 0.3,
-            },
-            SessionCommand::Settle,
+            }
+            .into(),
+            LiveCommand::Settle.into(),
         ];
         match self.random_index(commands.len() + 3) {
             0 => self.session.apply_action(Action::Crash(node)),
             1 => self.session.apply_action(Action::Restart(node)),
             2 => drop(self.session.undo()),
-            i => self.session.handle(commands[i - 3]),
+            i => match commands[i - 3].clone() {
+                Command::Player(command) => self.session.viewer().handle_player_command(command),
+                Command::View(command) => self.session.viewer().handle_view_command(command),
+                Command::Live(command) => self.session.handle_live_command(command),
+                other => unreachable!("{other:?} is not for the session"),
+            },
         }
     }
 
@@ -187,11 +195,11 @@ impl RandomWalker {
         for _ in 0..count {
             self.session.tick(0.016);
             if let Some(target) = self.target {
-                let has_arrived = self.session.playback.view_us() >= target.at_us as f64;
+                let has_arrived = self.session.player.playback.view_us() >= target.at_us as f64;
                 if has_arrived {
                     target.jump(&mut self.session);
                 }
-                if has_arrived || !self.session.playback.is_playing() {
+                if has_arrived || !self.session.player.playback.is_playing() {
                     self.target = None;
                 }
             }

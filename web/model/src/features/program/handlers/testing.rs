@@ -4,7 +4,7 @@ use crate::features::guide;
 use crate::features::log_viewer::to_sentence;
 use crate::page::jobs::{Job, TestJob, WorkerMessage};
 use crate::page::{NO_WORKERS_MESSAGE, Page, WorkerRole};
-use crate::session::{Session, SessionCommand};
+use crate::session::{Session, ViewCommand};
 use lightcone_grading::{TestReport, TestStatus};
 use lightcone_program::test_cases;
 use lightcone_protocol::Lab;
@@ -70,7 +70,7 @@ pub(super) fn start(page: &mut Page) {
         program.tests
     };
     let [processes, tests] = [program.processes, tests].map(|text| text.map(String::from));
-    page.store.change(|s| s.playback.pause());
+    page.store.change(|s| s.player.playback.pause());
     page.notices.dismiss();
     let report = TestReport::default();
     page.program.tests = Some(Rc::new(TestRun {
@@ -127,15 +127,17 @@ pub(super) fn open_failure(page: &mut Page, index: usize) {
     let scenario = labs.parse(&failing.scenario);
     run.opened = Some(index);
     let scenario: Scenario = match scenario {
-        Ok(scenario) if page.store.read().program() == Some(run.program) => scenario,
+        Ok(scenario) if page.store.read().document.program() == Some(run.program) => scenario,
         Ok(scenario) => scenario.with_lab(page.store.read().lab()),
         Err(error) => return page.notices.error(error.to_string()),
     };
     let mut session = Session::new(labs, scenario);
     session.go_to_violation(false);
     if let Some(violation) = session.run().violations().into_iter().next() {
-        session.present_violation(violation.id);
-        session.handle(SessionCommand::Select(Some(violation.id)));
+        session.viewer().present_violation(violation.id);
+        session
+            .viewer()
+            .handle_view_command(ViewCommand::Select(Some(violation.id)));
     }
     page.notices.dismiss();
     page.write_url_and_save();

@@ -45,7 +45,7 @@ pub(super) enum Plan {
 #[split_point("details")]
 pub(super) fn next_plan(s: &Session, first_turn: usize) -> Plan {
     let process_count = s.run().names().len();
-    let is_running = |node: &NodeId| s.process_status((*node).into()) == Status::Up;
+    let is_running = |node: &NodeId| s.document.process_status((*node).into()) == Status::Up;
     let running = Vec::from_iter((0..process_count as NodeId).filter(is_running));
 
     // Within this many turns, every process has had every part in every pattern.
@@ -116,7 +116,7 @@ fn default_step(s: &Session, running: &[NodeId], turn: usize) -> Option<Step> {
 /// `None` if one of the requests would be refused or ignored.
 fn rehearse(s: &Session, steps: Vec<Step>) -> Option<Vec<TimedAction>> {
     let mut run = s.run().fork();
-    let mut at_us = s.playback.now_us();
+    let mut at_us = s.player.playback.now_us();
     let mut actions = Vec::new();
     let mut previous = None;
     for Step { request, action } in steps {

@@ -1,0 +1,449 @@
+//! Edits a run through its script, and relates the script's commands to events.
+
+use super::script::{Compilation, placement_at};
+use crate::session::view::selection::{consequences, origin};
+use crate::session::{NameTarget, Session, Viewer};
+use lightcone_engine::{MessageInTransit, Run};
+use lightcone_scenario::{Scenario, add_leader_action_time};
+use lightcone_script::edit::{self, Insertion};
+use lightcone_script::{
+    CompiledScript, MessageFate, Placement, ScriptError, action_command, leader_command,
+    message_command,
+};
+use lightcone_split::split_point;
+use lightcone_trace::{Action, ActionTime, MessageChange, MessageSelector, RecordKind};
+use std::rc::Rc;
+
+const TYPING_UNDO_LABEL: &str = "edit the script";
+/// Records that are simulated right after an edit. The rest is a long seek.
+const SCRIPT_EDIT_RECORDS_MAX: u32 = 40_000;
+
+impl Session {
+    /// The script that gives this run.
+    #[split_point("script", Session)]
+    pub fn script(&self) -> Compilation {
+        self.document
+            .script
+            .compiled(self.document.labs, &self.document.run, self.run_key())
+    }
+
+    pub(crate) fn compile_edit(&self, text: &str) -> Result<CompiledScript, ScriptError> {
+        match self.script() {
+            Ok(script) => script.compile_edit(text),
+            Err(_) => lightcone_script::compile(
+                self.document.labs,
+                text,
+                Some(self.document.run.scenario()),
+            ),
+        }
+    }
+
+    /// The text that the panel shows.
+    #[split_point("script", Session)]
+    pub fn script_text(&self) -> String {
+        let printed = || {
+            self.script().map_or_else(
+                |_| lightcone_script::print(self.document.labs, self.document.run.scenario()),
+                |script| script.text().into(),
+            )
+        };
+        self.document
+            .run
+            .scenario()
+            .last_script()
+            .map_or_else(printed, String::from)
+    }
+
+    pub(crate) fn needs_script_update(&self) -> bool {
+        self.document.has_script() && !self.document.script.is_synced(self.run_key())
+    }
+
+    /// Writes a change into the text that was made in another way, such as by drawing.
+    #[split_point("script", Session)]
+    pub(crate) fn update_script(&mut self) {
+        let key = self.run_key();
+        if self
+            .document
+            .script
+            .update(self.document.labs, &mut self.document.run, key)
+        {
+            self.document.tree.update_current(&self.document.run);
+        }
+    }
+
+    pub(super) fn is_ended_by_script(&self) -> bool {
+        self.document.script.has_produced(self.run_key())
+    }
+
+    /// Replaces the run by that of a script for the same lab, and pauses at a time.
+    fn load_script(&mut self, compiled: CompiledScript, at_us: u64) {
+        let previous = self
+            .document
+            .replace_run(Run::new(compiled.scenario.clone()));
+        if previous.names() != self.document.run.names() {
+            self.view.forget_lanes();
+        }
+        self.document.script.set_edited(self.run_key(), compiled);
+        self.view.overview.set_latest_action(None);
+        self.view.viewport.release_window();
+        self.view.viewport.follow_cursor();
+        self.view.selection.set_highlighted(Vec::new());
+        self.pause_in_new_run(at_us);
+        self.document.tree.update_current(&self.document.run);
+    }
+
+    pub(in crate::session) fn pause_in_new_run(&mut self, at_us: u64) {
+        self.player.playback.pause();
+        self.player.playback.set_long_seek_target_us(None);
+        if self.document.run.seek_time(at_us, SCRIPT_EDIT_RECORDS_MAX) {
+            return self.on_run_replaced(at_us as f64, None);
+        }
+        self.on_run_replaced(self.document.run.now_us() as f64, None);
+        self.viewer().start_long_seek(at_us as f64);
+    }
+
+    /// Shows the run of a text that the user has typed. Typing without another change in between is
+    /// one undo step.
+    pub(crate) fn set_typed_script(&mut self, compiled: CompiledScript) {
+        if !self.is_ended_by_script()
+            || self.document.undo_history.undo_label() != Some(TYPING_UNDO_LABEL)
+        {
+            self.push_undo_step(TYPING_UNDO_LABEL.into());
+        }
+        let until_us = compiled.scenario.until_us;
+        self.load_script(compiled, until_us);
+    }
+
+    /// Rows only have an order, so the events then move to their places in it.
+    pub(super) fn write_drawing_as_rows(&mut self) {
+        if let Some(compiled) = self.document.run.scenario().last_script().and_then(|text| {
+            edit::with_rows_of(self.document.labs, text, self.document.run.scenario())
+        }) {
+            let until_us = compiled.scenario.until_us;
+            self.load_script(compiled, until_us);
+        }
+    }
+
+    pub(crate) fn rename(&mut self, target: NameTarget, name: &str) -> Result<(), ScriptError> {
+        let renamed = match target {
+            NameTarget::Process(node) => edit::rename_process(&*self.script()?, node, name.trim())?,
+            NameTarget::Event(id) => {
+                edit::rename_event(&*self.script()?, &self.document.run, id, name.trim())?
+            }
+        };
+        self.push_undo_step("rename".into());
+        let selected = self.view.selection.selected();
+        let until_us = renamed.scenario.until_us;
+        self.load_script(renamed, until_us);
+        self.view
+            .selection
+            .set_selected(selected.map(|id| id.filter(|id| *id < self.document.run.trace().len())));
+        Ok(())
+    }
+
+    /// Whether the user's actions go into the run's script, and not into the run itself.
+    fn acts_in_script(&self) -> bool {
+        // Guides and `window.lightcone` act on the run itself, because they rely on exact times. So
+        // does a live or presented run, whose script gets its lines afterwards.
+        let is_timed = self.is_growing() || self.stands_still();
+        let needs_run = self.document.is_guide_acting || self.document.is_script_acting || is_timed;
+        let uses_script = self.document.has_script() || self.is_holding();
+        uses_script && !needs_run
+    }
+
+    /// Performs a situation's actions. A fault for the leader is recorded as such, and not with the
+    /// name of the process.
+    #[split_point("script", Session)]
+    pub(crate) fn apply_situation(&mut self, actions: Vec<Action>, label: &str) {
+        let command = match &actions[..] {
+            // A task accepts only added actions.
+            [action] if !self.player.has_guide() => leader_command(&self.document.run, action),
+            _ => None,
+        };
+        let Some(command) = command else {
+            return self.apply_actions(actions, label);
+        };
+        // A script can only name a role at a time, which lies after all events of its instant.
+        self.viewer().cancel_long_seek();
+        let view_us = self.player.playback.view_us();
+        self.viewer().seek_time(view_us);
+        let now_us = self.player.playback.now_us();
+        if self.acts_in_script() {
+            let insertion = Insertion::Between(ActionTime::At(now_us));
+            return self.insert_command(command, label, insertion);
+        }
+        self.apply_actions(actions, label);
+        let mut scenario = self.document.run.scenario().clone();
+        add_leader_action_time(&mut scenario, now_us);
+        self.document.run.set_steps(scenario.steps);
+        self.document.tree.update_current(&self.document.run);
+    }
+
+    /// Adds the user's actions to the run's script. Returns false if they are to be applied to the
+    /// run itself.
+    pub(super) fn try_acting_in_script(&mut self, actions: &[Action], label: &str) -> bool {
+        if !self.acts_in_script() {
+            return false;
+        }
+
+        let commands: Vec<String> = actions
+            .iter()
+            .filter_map(|action| self.command_for(action))
+            .collect();
+
+        // A time cannot name a place between two records of the same instant, so there the action
+        // is anchored to the record before the cursor. Requests, message changes and actions while
+        // messages are held always get a time.
+        let now_us = self.player.playback.now_us();
+        let position = self.document.run.position();
+        let is_within_instant = position < self.document.run.trace().count_until(now_us)
+            || self.document.frame.mid_step;
+        let is_anchored = is_within_instant
+            && !self.is_holding()
+            && !matches!(actions[0], Action::Message { .. } | Action::Request(_));
+        let time = if let Some(delivery) = self.answered_delivery(&actions[0]) {
+            ActionTime::After(delivery)
+        } else if is_anchored {
+            ActionTime::After(position - 1)
+        } else {
+            ActionTime::At(now_us)
+        };
+        self.insert_command(&commands.join(" & "), label, Insertion::Between(time));
+        true
+    }
+
+    #[split_point("script", Session)]
+    fn command_for(&self, action: &Action) -> Option<String> {
+        let mut action = action.clone();
+        if let Action::Message { which, surgery } = &mut action {
+            if let Some(command) = self.held_message_command(*which, *surgery) {
+                return Some(command);
+            }
+            let trace = self.document.run.trace();
+            match *which {
+                MessageSelector::Id(id)
+                    if id < trace.message_count()
+                        && trace.message(id).send < self.document.run.position() =>
+                {
+                    let message = trace.message(id);
+                    *which = MessageSelector::OnLink {
+                        from: message.from,
+                        to: message.to,
+                        n: message.n,
+                    };
+                }
+                // The message of a drawn arrow waits like any other.
+                MessageSelector::Id(_) if self.is_holding() => return None,
+                _ => {}
+            }
+        }
+        Some(action_command(self.document.run.scenario(), &action))
+    }
+
+    /// `in_the_past` applies unless the cursor is at the end.
+    #[split_point("script", Session)]
+    fn insert_command(&mut self, command: &str, label: &str, in_the_past: Insertion) {
+        let is_at_end = self.player.playback.now_us() >= self.document.run.scenario().until_us;
+        let insertion = if is_at_end {
+            Insertion::AtEnd
+        } else {
+            in_the_past
+        };
+        let edited = match self
+            .script_to_extend()
+            .and_then(|script| edit::insert(&script, &self.document.run, command, insertion))
+        {
+            Ok(edited) => edited,
+            Err(error) => return self.document.script.set_problem(Some(error.message)),
+        };
+        self.before_change(
+            label,
+            !is_at_end && (self.document.is_in_the_past() || !edited.dropped.is_empty()),
+        );
+        self.continue_own_steps();
+        let mut compiled = edited.compiled;
+        compiled
+            .scenario
+            .set_automatic_steps_from_us(self.document.run.scenario().automatic_steps_from_us());
+        let scenario = &compiled.scenario;
+        let added = edited.added;
+        let at_us = added
+            .as_ref()
+            .and_then(|added| added.at_us(&self.document.run))
+            .unwrap_or(scenario.until_us);
+        let is_last_held =
+            scenario.setup.is_holding_at(at_us) && compiled.placements.last() == added.as_ref();
+        let shown_us = if is_last_held {
+            scenario.until_us
+        } else {
+            at_us
+        };
+        self.load_script(compiled, shown_us);
+        if self.is_holding() {
+            // Nothing plays, so the later lines would stay out of the picture.
+            let until_us = self.run().scenario().until_us;
+            self.viewer().simulate_until(until_us);
+        }
+        self.view
+            .overview
+            .set_latest_action(added.and_then(|added| added.record(&self.document.run)));
+        self.document.script.set_dropped(edited.dropped);
+    }
+
+    /// The script, unless the panel shows a text that an earlier version has compiled differently.
+    fn shown_script(&self) -> Option<Rc<CompiledScript>> {
+        self.script().ok().filter(|script| {
+            self.document
+                .run
+                .scenario()
+                .last_script()
+                .is_none_or(|text| text == script.text())
+        })
+    }
+
+    /// The command of the selected event, or else the latest one that the cursor has passed.
+    pub(crate) fn current_command(&self) -> Option<Placement> {
+        let script = self.shown_script()?;
+        let selected =
+            self.view.selection.selected()[0].filter(|id| *id < self.document.run.trace().len());
+        // Where lines overlap, the latest one need not be the event's cause.
+        if let Some(id) = selected {
+            let first = origin(self.document.run.trace(), id);
+            let mut placements = script.placements.iter();
+            if let Some(cause) =
+                placements.find(|placement| placement.record(&self.document.run) == Some(first))
+            {
+                return Some(cause.clone());
+            }
+        }
+        let now_us = selected.map_or(self.player.playback.now_us(), |id| {
+            self.document.run.trace().record(id).at_us
+        });
+        let passed = script.placements.iter().filter_map(|placement| {
+            Some((
+                placement
+                    .at_us(&self.document.run)
+                    .filter(|us| *us <= now_us)?,
+                placement,
+            ))
+        });
+        let rank = |(us, placement): &(u64, &Placement)| {
+            (
+                *us,
+                *us == now_us && placement.event(&self.document.run) == selected,
+                placement.has_action(),
+            )
+        };
+        passed
+            .max_by_key(rank)
+            .map(|(_, placement)| placement.clone())
+    }
+
+    /// The reply to a command or its refusal, if the cursor has passed it.
+    pub(crate) fn result_of(&self, command: &Placement) -> Option<String> {
+        let trace = self.document.run.trace();
+        let first = command.record(&self.document.run)?;
+        let result = match trace.record(first).kind {
+            RecordKind::Refused => first,
+            RecordKind::Request => command.reply(&self.document.run)?,
+            _ => return None,
+        };
+        Some(crate::session::descriptions::event_description(
+            self, result,
+        ))
+    }
+
+    pub(crate) fn set_holding(&mut self, holds: bool) {
+        let now_us = self.player.playback.now_us();
+        match (self.is_holding(), holds) {
+            // Later actions would move by themselves.
+            (false, true) => {
+                self.insert_command("hold", "hold messages", Insertion::InsteadOfRest(now_us))
+            }
+            (true, false) => self.insert_command(
+                "continue",
+                "stop holding",
+                Insertion::Between(ActionTime::At(now_us)),
+            ),
+            _ => {}
+        }
+    }
+
+    /// The `receive` or `lose` line for a change to a held message.
+    fn held_message_command(
+        &self,
+        which: MessageSelector,
+        change: MessageChange,
+    ) -> Option<String> {
+        let fate = match change {
+            MessageChange::Drop => MessageFate::Lose,
+            MessageChange::DeliverIn(_) => MessageFate::Receive,
+            MessageChange::Duplicate => return None,
+        };
+        if !self.is_holding() {
+            return None;
+        }
+
+        let is_meant = |message: &MessageInTransit| {
+            [
+                MessageSelector::Id(message.id),
+                MessageSelector::Copy(message.id, message.copy),
+            ]
+            .contains(&which)
+        };
+        self.lanes()
+            .into_iter()
+            .flat_map(|node| self.document.run.in_transit_to(node))
+            .find(is_meant)
+            .map(|message| message_command(&self.document.run, message, fate))
+    }
+
+    /// A title in a script is the user's own, so an example's outdated title must not get there.
+    fn script_to_extend(&self) -> Result<Rc<CompiledScript>, ScriptError> {
+        let scenario = self.document.run.scenario();
+        if !scenario.has_outdated_title() || self.player.has_guide() {
+            return self.script();
+        }
+        let untitled = Scenario {
+            title: String::new(),
+            ..scenario.clone()
+        };
+        let text = lightcone_script::print(self.document.labs, &untitled);
+        lightcone_script::compile(self.document.labs, &text, Some(&untitled)).map(Rc::new)
+    }
+}
+
+impl Viewer<'_> {
+    /// Selects the event of the command at a byte of the script. Time moves only if the cursor has
+    /// not reached it.
+    pub(crate) fn select_command_at(&mut self, offset: usize) {
+        let Some(script) = self.shown_script() else {
+            return;
+        };
+        if self.view.question.is_open() {
+            return;
+        }
+        let placement = placement_at(&script, offset);
+        let at_us = placement.and_then(|placement| placement.at_us(&self.document.run));
+        if let Some(at_us) = at_us.filter(|us| {
+            (self.player.playback.now_us()..=self.document.run.scenario().until_us).contains(us)
+        }) {
+            self.start_long_seek(at_us as f64);
+        }
+        let event = placement.and_then(|placement| placement.event(&self.document.run));
+        self.view_mut().selection.select(event);
+        if let Some(first) = placement.and_then(|placement| placement.record(&self.document.run)) {
+            let events = consequences(self.run().trace(), first);
+            self.view_mut().selection.set_command_events(events);
+        }
+        if let Some(id) = event {
+            self.player_mut().playback.pause();
+            self.keep_steps_open(self.open_steps_showing(id));
+            let at = self
+                .view
+                .viewport
+                .position_of(&self.document.run, &self.document.index, id);
+            self.view_mut().viewport.centre_if_hidden(at);
+        }
+    }
+}

@@ -1,0 +1,261 @@
+//! Combines the settings, the selection and the framing into what the diagram draws.
+
+use super::forecast::{Forecast, has_content};
+use crate::session::{CutTool, Session, Viewer};
+use lightcone_diagram::{self as diagram, DetailLevel, DiagramView, KeyEvent, LINK_LAYER, Mode};
+use lightcone_figures::{ViewId, ViewSource};
+use lightcone_trace::{NodeId, RecordId};
+use std::ops::Range;
+
+impl Session {
+    pub fn view_source(&self) -> ViewSource<'_> {
+        let mut source = ViewSource::new(
+            self.run(),
+            self.index(),
+            self.view.detail.clock_labels(),
+            self.view.selection.selected(),
+        );
+        source.playback_us = Some((self.run().position(), self.player.playback.now_us()));
+        source
+    }
+
+    /// The first record after a position on the axis.
+    pub(crate) fn record_bound_at(&self, units: f64) -> RecordId {
+        self.index()
+            .first_record_after(self.view.viewport.axis(), self.run().trace(), units)
+    }
+
+    /// Includes the records exactly on the left edge.
+    pub fn visible_records(&self) -> Range<RecordId> {
+        let (from, to) = self.view.viewport.window();
+        self.record_bound_at(from - 1.0)..self.record_bound_at(to)
+    }
+
+    /// The diagram's settings for a canvas of this size.
+    pub fn diagram_view(&self, width: f32, height: f32) -> DiagramView {
+        let mut view = self.unframed_view(width, height);
+        self.apply_framing(&mut view);
+        if self.is_story_current() && self.document.comparison().is_none() {
+            self.add_steps(&mut view);
+        }
+        self.add_explanation_to_view(&mut view);
+        if let Some(search) = &self.view.search {
+            let (first, end) = diagram::visible_records(self.run().trace(), self.index(), &view);
+            view.hits = search.results().hits_between(first, end).to_vec();
+        }
+        view
+    }
+
+    /// The user's own settings and selection, without what is derived from the whole run.
+    pub(crate) fn unframed_view(&self, width: f32, height: f32) -> DiagramView {
+        let violating_events = self.run().cited_records();
+        // The light cone of one violating event would fade the event that it contradicts.
+        let focus =
+            self.view.selection.focus().filter(|id| {
+                self.view.selection.hover().is_some() || !violating_events.contains(id)
+            });
+        let (from, to) = self.view.viewport.window();
+        DiagramView {
+            height,
+            orientation: self.view.lane_settings.orientation(),
+            collapsed: self.view.lane_settings.collapsed().to_vec(),
+            order: self.view.lane_settings.order().to_vec(),
+            expanded: self.view.lane_settings.toggled_groups().to_vec(),
+            cut: self.view.cut.as_ref().map(CutTool::line),
+            axis: self.view.viewport.axis(),
+            labels: self.view.detail.clock_labels(),
+            focus,
+            chosen: self.view.selection.selected(),
+            now_us: Some(self.player.playback.now_us()),
+            hides_cursor: self.is_at_end() && !self.player.playback.is_playing(),
+            seen_us: Some(self.player.playback.now_us()),
+            folded: self.view.detail.is_summary(),
+            hidden: self.view.detail.hidden_kinds().to_vec(),
+            lit: violating_events,
+            ringed: self
+                .view
+                .selection
+                .highlighted()
+                .iter()
+                .chain(self.view.selection.command_events())
+                .copied()
+                .filter(|id| *id < self.run().trace().len())
+                .collect(),
+            veil: self.view.question.clocks_hidden_from(),
+            ..DiagramView::whole(width, 0, from, to)
+        }
+    }
+
+    /// Whether a program's view is empty both now and at the end. Looking ahead keeps the panes
+    /// still during playback.
+    pub(crate) fn is_view_unused(&self, view: &ViewId) -> bool {
+        let Some(panel) = self
+            .document
+            .program()
+            .and_then(|_| view.panel(self.document.panels()))
+        else {
+            return false;
+        };
+        let is_filled_later = |forecast: &Forecast| forecast.fills_view(panel.title());
+        !has_content(panel) && !self.view.forecast.as_ref().is_some_and(is_filled_later)
+    }
+
+    /// Adds the framing to a view.
+    fn apply_framing(&self, view: &mut DiagramView) {
+        view.left_out = self.idle_lanes().to_vec();
+        let Some(framing) = self.framing() else {
+            return;
+        };
+        view.scale.clone_from(&framing.scale);
+        view.mode = match self.view.timeline {
+            Some(_) => Mode::Timeline(Vec::new()),
+            None => framing.overview.clone().into(),
+        };
+        view.expanded = view.expanded_after_toggling(&framing.expanded);
+        view.order = self.lanes();
+    }
+
+    fn add_steps(&self, view: &mut DiagramView) {
+        view.excerpt.numbered = true;
+        if view.is_timeline() {
+            return self.add_steps_to_timeline(view);
+        }
+        view.excerpt.events = self.known_steps();
+        if let Mode::Overview(_, headings) = &mut view.mode
+            && !self.is_prepared()
+        {
+            let unfinished = self
+                .view
+                .story
+                .steps_among(self.run().position()..self.run().trace().len());
+            let automatic =
+                unfinished.filter(|&step| self.view.story.automatic_step(step).is_some());
+            *headings = automatic.map(|step| self.heading_at_cursor(step)).collect();
+        }
+    }
+
+    pub(crate) fn known_steps(&self) -> Vec<KeyEvent> {
+        self.drawn_steps()
+            .filter(|step| step.id < self.run().trace().len())
+            .collect()
+    }
+
+    /// The steps that the diagram numbers. There are none while the user draws, because the numbers
+    /// would be in the way.
+    pub(super) fn drawn_steps(&self) -> impl Iterator<Item = KeyEvent> {
+        let steps = if self.view.drawing {
+            &[]
+        } else {
+            self.view.story.steps()
+        };
+        steps.iter().map(|step| step.event.clone())
+    }
+
+    /// The processes that the diagram leaves out because they do nothing.
+    pub fn idle_lanes(&self) -> &[NodeId] {
+        match &self.document.comparison() {
+            Some(comparison) if self.view.detail.is_summary() && !self.view.drawing => {
+                &comparison.idle_lanes
+            }
+            _ => self.framing().map_or(&[], |framing| &framing.idle_lanes),
+        }
+    }
+
+    /// All lanes in display order.
+    pub fn lanes(&self) -> Vec<NodeId> {
+        match self.framing() {
+            Some(framing) if self.view.lane_settings.order().is_empty() => framing.order.clone(),
+            _ => self
+                .index()
+                .lane_order(self.run().names().len(), self.view.lane_settings.order()),
+        }
+    }
+
+    /// The level of detail to draw. Tools that work on single events get the summary.
+    pub(crate) fn effective_detail(&self) -> DetailLevel {
+        if self.view.drawing || self.view.question.is_open() {
+            return DetailLevel::Summary;
+        }
+
+        let shows_link_layer = !self.view.detail.hidden_kinds().contains(&LINK_LAYER);
+        let has_tool = shows_link_layer || self.view.cut.is_some() || self.view.search.is_some();
+        let is_guided = self.player.has_guide() || self.document.is_guide_acting();
+        match self.view.detail.level() {
+            DetailLevel::Automatic if has_tool || is_guided => DetailLevel::Summary,
+            level => level,
+        }
+    }
+
+    /// A record of each step that is open in an overview.
+    pub fn open_steps(&self) -> Vec<RecordId> {
+        self.view.overview.open_steps(
+            self.view.story.episodes(),
+            self.run().position(),
+            self.player.playback.is_playing(),
+            self.is_at_end(),
+        )
+    }
+
+    /// What to open when an event is selected. If it is drawn already, the picture must not move
+    /// under the pointer.
+    pub(in crate::session) fn open_steps_showing(&self, id: RecordId) -> Vec<RecordId> {
+        let is_closed = self
+            .view
+            .viewport
+            .overview()
+            .is_some_and(|overview| overview.representative(id).is_some());
+        if is_closed {
+            vec![id]
+        } else {
+            self.open_steps()
+        }
+    }
+
+    /// The list takes room from the diagram, which must not move during playback or under the
+    /// pointer.
+    pub fn lists_held_messages(&self) -> bool {
+        if self.document.comparison().is_some() || self.view.drawing {
+            return false;
+        }
+        let has_messages = || {
+            self.frame()
+                .in_flight
+                .iter()
+                .any(|flight| flight.message.is_some())
+        };
+        match (
+            self.run().scenario().setup.ends_holding(),
+            self.lab().script_profile().rows,
+        ) {
+            (true, None) => true,
+            (true, Some(_)) => self.whole_run().map_or_else(has_messages, |(run, _)| {
+                self.lanes()
+                    .iter()
+                    .any(|node| !run.in_transit_to(*node).is_empty())
+            }),
+            (false, _) => {
+                self.is_holding()
+                    && !self.player.playback.is_playing()
+                    && self.view.selection.selected()[0].is_none()
+                    && has_messages()
+            }
+        }
+    }
+}
+
+impl Viewer<'_> {
+    /// Keeps exactly these steps of an overview open until the cursor moves.
+    pub(in crate::session) fn keep_steps_open(&mut self, records: Vec<RecordId>) {
+        let (view, document) = self.view_and_document();
+        view.overview.set_open_steps(document.run(), records);
+    }
+
+    /// Sets the order of all lanes. The lab's own order is stored as none, so that links need not
+    /// mention it.
+    pub(crate) fn set_lane_order(&mut self, order: Vec<NodeId>) {
+        self.view_mut().lane_settings.set_order(Vec::new());
+        if order != self.lanes() {
+            self.view_mut().lane_settings.set_order(order);
+        }
+    }
+}

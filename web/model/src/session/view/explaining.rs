@@ -1,0 +1,285 @@
+//! Selects events, and chooses what "Why?" explains.
+
+use super::explanations::RecordKey;
+use super::viewport::window_covering;
+use crate::session::{Session, Viewer};
+use lightcone_diagram::{DiagramView, is_dense};
+use lightcone_program as program;
+use lightcone_spec::Program;
+use lightcone_trace::RecordId;
+use lightcone_trace::causality::{is_event, receive_or_drop_record};
+use lightcone_trace::debugger::Handler;
+use lightcone_trace::explanation::{Explanation, Question};
+use std::rc::Rc;
+
+/// Diagram height for judging whether a window is too crowded to draw arrows.
+const HEIGHT_PX: f32 = 300.0;
+
+impl Session {
+    /// The last visible event before the cursor.
+    fn last_event(&self) -> Option<RecordId> {
+        let newest = self.frame().event?;
+        (0..=newest)
+            .rev()
+            .find(|&id| !self.view.detail.hides(self.run(), id))
+    }
+
+    /// The event whose details are shown.
+    pub fn inspected_event(&self) -> Option<RecordId> {
+        let len = self.run().trace().len();
+        self.view
+            .selection
+            .inspected()
+            .or_else(|| self.last_event())
+            .filter(|&id| id < len)
+    }
+
+    /// The handler that the editor marks. At the end of a run without violations, it marks one
+    /// only if the user inspects an event.
+    pub fn debugged_handler(&self) -> Option<Rc<Handler>> {
+        let is_asked = self.view.selection.inspected().is_some()
+            || !self.is_at_end()
+            || self.run().is_violated();
+        if !is_asked || self.player.playback.is_playing() {
+            return None;
+        }
+        let is_outcome = self.view.selection.inspected().is_none() && self.is_at_end();
+        let faulty = if is_outcome {
+            self.debugger().faulty_handler()
+        } else {
+            None
+        };
+        faulty.or_else(|| self.debugger().handler(self.explained_event()?))
+    }
+
+    /// The event that "Why?" explains. Unless the user has pointed at one or gone to one, it is the
+    /// current step's.
+    pub fn explained_event(&self) -> Option<RecordId> {
+        let Some(index) = self.view.story.current_step(self.run()) else {
+            return self.inspected_event();
+        };
+        let step = &self.view.story.steps()[index];
+        let is_end_of_instant = self.run().trace().count_until(step.at_us) == self.run().position();
+        let is_at_step = step.at_us == self.player.playback.now_us() && is_end_of_instant;
+        let follows_steps = self.view.selection.inspected().is_none()
+            && (is_at_step || self.player.playback.is_playing() || self.is_at_end());
+        if !follows_steps {
+            return self.inspected_event();
+        }
+
+        // Explain the step's first event until the cursor has passed the one that it names.
+        if step.explained < self.run().position() {
+            Some(step.explained)
+        } else {
+            Some(step.event.id)
+        }
+    }
+
+    /// The answer or the step that the user has clicked on.
+    pub fn pinned_explanation(&self) -> Option<&Explanation> {
+        let cursor = self.record_key(self.run().position());
+        self.view.explanations.pinned(cursor, &self.view.selection)
+    }
+
+    fn record_key(&self, id: RecordId) -> RecordKey {
+        RecordKey {
+            ids: self.document.record_ids_cache_key(),
+            id,
+        }
+    }
+
+    /// Explains an event, unless that would give away the answer to a guide's question.
+    pub fn explanation(&self, id: RecordId) -> Option<Explanation> {
+        if id >= self.run().trace().len()
+            || self.view.question.are_clocks_hidden(id)
+            || self.view.question.hides_explanations()
+        {
+            return None;
+        }
+        // Searching the past for every passing event would slow down playback.
+        if self.player.playback.is_playing()
+            && self
+                .view
+                .story
+                .steps()
+                .iter()
+                .all(|step| step.explained != id)
+            && self.view.selection.selected()[0] != Some(id)
+        {
+            return None;
+        }
+        match self.pinned_explanation() {
+            Some(pinned) if self.view.selection.selected() == [Some(id), None] => {
+                Some(pinned.clone())
+            }
+            _ => self
+                .view
+                .explanations
+                .explain(self.run(), self.record_key(id)),
+        }
+    }
+
+    fn highlighted_explanation(&self) -> Option<Explanation> {
+        match self.view.selection.selected() {
+            [Some(id), None] => self.explanation(id),
+            _ => self.pinned_explanation().cloned(),
+        }
+    }
+
+    pub(super) fn add_explanation_to_view(&self, view: &mut DiagramView) {
+        view.evidence = self
+            .highlighted_explanation()
+            .map(|explanation| explanation.arrows)
+            .unwrap_or_default();
+        if let Some(explanation) = self.pinned_explanation() {
+            // Light cones would fade what the event is waiting for.
+            view.focus = self.view.selection.hover();
+            view.ringed.push(explanation.event);
+        }
+    }
+
+    /// The ranges of the axis that show the explained event with none, one, two… of its arrows.
+    fn ranges_of_newest_arrows(&self, explanation: &Explanation) -> Vec<(f64, f64)> {
+        let trace = self.run().trace();
+        let position = |id| self.view.viewport.position_of(self.run(), self.index(), id);
+        let event = position(explanation.event);
+        let record_limit = self.run().position().max(explanation.event + 1);
+        let tip_in_transit = self.cursor_units().max(event);
+        let mut from = event;
+        let mut to = event;
+        let mut ranges = vec![(from, to)];
+        for &arrow in explanation.arrows.iter().rev() {
+            let tail = position(trace.message(arrow).send);
+            let arrival = receive_or_drop_record(trace, arrow, record_limit);
+            let tip = arrival.map_or(tip_in_transit, position);
+            from = from.min(tail).min(tip);
+            to = to.max(tail).max(tip);
+            ranges.push((from, to));
+        }
+        ranges
+    }
+}
+
+impl Viewer<'_> {
+    /// Highlights the events of a line or, if it has none, those of its handler.
+    pub(crate) fn select_source_line(&mut self, line: u32) {
+        let Some(Program { source, .. }) = self.document.program() else {
+            return;
+        };
+        let mut events = self.document.latest_events_on_lines(line, line);
+        if events.is_empty() {
+            let (first, last) = program::source_edit::function_around(source, line);
+            events = self.document.latest_events_on_lines(first, last);
+        }
+        self.view_mut().selection.set_highlighted(events);
+    }
+
+    /// Selects an event, moves time to it and reveals the arrows behind it.
+    pub(in crate::session) fn select_event(&mut self, event: Option<RecordId>) {
+        self.view_mut().explanations.unpin();
+        let event = event.filter(|id| *id < self.run().trace().len());
+
+        // The cursor stays during drawing, which edits the run as a whole, during a question, which
+        // is about the current moment, and in a talk, which would hide all later events.
+        if let Some(id) = event
+            && !self.is_drawing()
+            && !self.playback_rules().hides_future
+            && !self.view.question.is_open()
+        {
+            let window = self.view.viewport.window();
+            let position = self.view.viewport.position_of(self.run(), self.index(), id);
+            let is_visible = self.view.viewport.contains(position);
+            let open = self.open_steps_showing(id);
+            self.seek_event(id);
+            self.keep_steps_open(open);
+            if is_visible {
+                // The picture must not move under the pointer.
+                self.view_mut().viewport.set_window(window);
+            }
+        }
+        self.view_mut().selection.select(event);
+        self.reveal_explanation();
+    }
+
+    /// Compares an event with the selected one, or else with the explained one, without moving
+    /// time.
+    pub(super) fn select_second_event(&mut self, id: RecordId) {
+        self.view_mut().selection.set_hover(None);
+        let first = self.view.selection.selected()[0].or_else(|| {
+            self.explained_event()
+                .filter(|first| is_event(self.run().trace().record(*first)))
+        });
+        self.view_mut().explanations.unpin();
+        let selected = match first {
+            Some(first) if first != id => [Some(first), Some(id)],
+            _ => [Some(id), None],
+        };
+        self.view_mut().selection.set_selected(selected);
+        self.player_mut().playback.pause();
+    }
+
+    pub(super) fn explain_panel_item(&mut self, question: Question) {
+        if let Some(explanation) = self.run().explain_panel_item(question) {
+            self.pin_explanation(Some(explanation.event), explanation);
+        }
+    }
+
+    /// Highlights a step of a violation.
+    pub(crate) fn highlight_violation_step(&mut self, step: Explanation) {
+        if step.event < self.run().trace().len() {
+            self.pin_explanation(None, step);
+        }
+    }
+
+    fn pin_explanation(&mut self, selected: Option<RecordId>, explanation: Explanation) {
+        self.player_mut().playback.pause();
+        self.view_mut().selection.select(selected);
+        self.view_mut().selection.set_hover(None);
+        let cursor = self.record_key(self.run().position());
+        let view = self.view_mut();
+        view.explanations.pin(cursor, &view.selection, explanation);
+        self.reveal_explanation();
+    }
+
+    /// Scrolls and zooms out until the highlighted arrows are visible, or as many of the newest as
+    /// can be drawn.
+    fn reveal_explanation(&mut self) {
+        if self.player.playback.is_playing() {
+            return;
+        }
+        let Some(explanation) = self.highlighted_explanation() else {
+            return;
+        };
+
+        let (view, document) = self.view_and_document();
+        for &arrow in &explanation.arrows {
+            let message = document.run().trace().message(arrow);
+            view.lane_settings.expand(message.from);
+            view.lane_settings.expand(message.to);
+        }
+
+        // Start with all arrows, and leave out the oldest until the diagram is not too dense.
+        let before = self.view.viewport.window();
+        for range in self.ranges_of_newest_arrows(&explanation).into_iter().rev() {
+            self.view_mut()
+                .viewport
+                .set_window(window_covering(before, range));
+            let view = self.diagram_view(self.view.viewport.width_px() as f32, HEIGHT_PX);
+            if !is_dense(self.run(), self.index(), &view) {
+                break;
+            }
+        }
+    }
+
+    pub(super) fn select_next(&mut self, forward: bool, extend: bool) {
+        match self
+            .view
+            .selection
+            .neighbour(self.run(), self.frame(), forward, extend)
+        {
+            Some(id) if extend => self.select_second_event(id),
+            Some(id) => self.select_event(Some(id)),
+            None => {}
+        }
+    }
+}

@@ -1,0 +1,259 @@
+//! Keeps the forecast, the story and the framing up to date with the run and the settings.
+
+use super::forecast::Forecast;
+use super::framing::{FramingKey, FramingState, is_overview};
+use crate::session::{Session, Viewer};
+use lightcone_diagram::{
+    Axis, AxisScale, DetailLevel, DetailRequest, DiagramIndex, DiagramView, Framing,
+};
+use lightcone_engine::Run;
+use lightcone_trace::RecordId;
+
+impl Session {
+    fn framing_key(&self) -> FramingKey {
+        FramingKey {
+            scenario: self.document.scenario_cache_key(),
+            until_us: self.run().scenario().until_us,
+            trace_revision: self.run().trace().revision(),
+            record_count: (self.player.has_been_live() && self.view.forecast.is_none())
+                .then(|| self.run().trace().len()),
+            is_growing: self.is_growing(),
+            may_use_timeline: self.may_use_timeline(),
+            length_px: self.view.viewport.width_px(),
+            axis: self.view.viewport.axis(),
+
+            clocks: self.view.detail.clock_labels(),
+            is_summary: self.view.detail.is_summary(),
+            level: self.effective_detail(),
+            is_comparing: self.document.comparison().is_some(),
+            hidden_kinds: self.view.detail.hidden_kinds().to_vec(),
+            lanes: self.view.lane_settings.clone(),
+            expanded_gaps: self.index().expanded_gaps().collect(),
+        }
+    }
+
+    pub(crate) fn needs_framing(&self) -> bool {
+        let framed_steps = self.view.framing.open_steps();
+        self.is_framing_outdated() || framed_steps.is_some_and(|open| open != self.open_steps())
+    }
+
+    fn is_framing_outdated(&self) -> bool {
+        self.needs_story()
+            || !self.view.framing.is_for(self.framing_key())
+            || self
+                .view
+                .forecast
+                .as_ref()
+                .is_some_and(|forecast| forecast.is_behind(self.run()))
+    }
+
+    /// The spacing of the time slider. Opening a step must not move it.
+    pub(super) fn slider_scale(&self) -> Option<&AxisScale> {
+        let scale = self.view.viewport.scale()?;
+        self.view
+            .framing
+            .closed_overview()
+            .map_or(Some(scale), |closed| closed.scale.as_deref())
+    }
+
+    /// The framing, unless the run has changed since it was made.
+    pub(super) fn framing(&self) -> Option<&Framing> {
+        if self.document.comparison().is_none() {
+            self.view.framing.get(
+                self.document.scenario_cache_key(),
+                self.view.viewport.axis(),
+            )
+        } else {
+            None
+        }
+    }
+
+    /// The run to its end, unless it is too long to simulate in advance or a question hides its
+    /// future.
+    pub(crate) fn whole_run(&self) -> Option<(&Run, &DiagramIndex)> {
+        let forecast = self.view.forecast.as_ref()?;
+        let is_usable =
+            !self.view.question.is_open() && forecast.is_for(self.run(), self.run_key());
+        is_usable.then_some((forecast.run(), forecast.index()))
+    }
+
+    /// The view from which a framing is made. It has no selection, so that selecting an event moves
+    /// nothing.
+    pub(super) fn view_for_framing(&self) -> DiagramView {
+        let length = self.view.viewport.width_px() as f32;
+        DiagramView {
+            chosen: [None; 2],
+            ringed: Vec::new(),
+            veil: None,
+            ..self.unframed_view(length, length)
+        }
+    }
+
+    fn frame_forecast(&self, open: Vec<RecordId>) -> Option<Framing> {
+        let forecast = self.view.forecast.as_ref()?;
+        if self.document.comparison().is_some() {
+            return None;
+        }
+        let is_long = forecast.is_long();
+
+        // A long run is framed only as an overview.
+        let mut level = self.effective_detail();
+        if is_long {
+            let allows_overview = level != DetailLevel::Summary
+                && self.view.detail.is_summary()
+                && self.view.viewport.axis() == Axis::Story;
+            if !allows_overview {
+                return None;
+            }
+            level = DetailLevel::Overview;
+        }
+
+        let mut view = self.view_for_framing();
+        view.excerpt.events = self.drawn_steps().collect();
+        let framing = Framing::with_detail(
+            forecast.run(),
+            forecast.index(),
+            view,
+            self.view.story.episodes(),
+            &DetailRequest::new(level, open),
+        );
+        if is_long && !is_overview(&framing) {
+            return None;
+        }
+        Some(framing)
+    }
+
+    /// The visible length of a fitted axis, in pixels.
+    pub fn axis_px(&self) -> Option<f64> {
+        self.framing().map(|framing| framing.axis_px)
+    }
+
+    pub(super) fn is_story_current(&self) -> bool {
+        self.view.story.is_for(self.document.scenario_cache_key())
+    }
+
+    fn needs_story(&self) -> bool {
+        if self.is_growing() {
+            let news = self.document.latest_news();
+            return !self.is_story_current() || news.is_some_and(|id| self.view.story.lacks(id));
+        }
+        let is_busy = self.player.playback.is_playing()
+            || self.player.playback.long_seek_target_us().is_some();
+        self.view
+            .story
+            .is_outdated(self.run(), self.document.scenario_cache_key(), is_busy)
+    }
+}
+
+impl Viewer<'_> {
+    /// Makes a new framing if the old one is out of date. A window that the user has not zoomed
+    /// adapts to it.
+    pub(crate) fn update_framing(&mut self) {
+        if !self.needs_framing() {
+            return;
+        }
+        if self.document.comparison().is_none() && self.view.viewport.returns_to_story() {
+            return self.set_axis(Axis::Story);
+        }
+
+        // The framing is made from the forecast and the story, so update those first.
+        let is_outdated = self.is_framing_outdated();
+        self.update_forecast();
+        if self.needs_story() {
+            self.update_story();
+        }
+
+        self.view_mut().framing = if self.may_use_timeline() {
+            let framing = self.frame_users_run();
+            FramingState::without_overview(self.framing_key(), framing)
+        } else {
+            self.view_mut().timeline = None;
+            // If only the open steps have changed, the closed overview is still valid.
+            let kept = if is_outdated {
+                None
+            } else {
+                self.view.framing.closed_overview()
+            };
+            FramingState::new(
+                self.framing_key(),
+                kept.cloned(),
+                self.open_steps(),
+                |open| self.frame_forecast(open),
+            )
+        };
+        self.player_mut().playback.forget_axis_position();
+
+        // Adapt the window to the new framing.
+        let short_forecast = self
+            .view
+            .forecast
+            .as_ref()
+            .filter(|forecast| !forecast.is_long());
+        let logical_end =
+            short_forecast.map(|forecast| forecast.index().end(Axis::Logical, self.end_us()));
+        let (view, document) = self.view_and_document();
+        let framing = view
+            .framing
+            .get(document.scenario_cache_key(), view.viewport.axis());
+        let may_adapt = view
+            .viewport
+            .set_framing(document.run(), framing, logical_end);
+        // A window from another screen would squeeze or stretch a timeline.
+        let must_adapt = view.timeline.is_some() && view.viewport.follows_cursor();
+        if (may_adapt || must_adapt) && document.comparison().is_none() && !view.drawing {
+            view.viewport.restore_natural_span(document.run());
+            self.keep_cursor_in_view();
+        }
+    }
+
+    fn update_story(&mut self) {
+        let is_growing = self.is_growing();
+        let (view, document) = self.view_and_document();
+        let key = document.scenario_cache_key();
+        if is_growing {
+            return view.story.extend(document.run(), key);
+        }
+        let whole_run = view.forecast.as_ref().map(|forecast| forecast.run().fork());
+        let began_as_builtin = document.tree().builtin_id.is_some();
+        view.story
+            .update(document.run(), key, whole_run, began_as_builtin);
+    }
+
+    fn update_forecast(&mut self) {
+        if self.is_growing() {
+            self.view_mut().forecast = None;
+            return self.cursor().update_index();
+        }
+        let key = self.run_key();
+        let kept = self.view_mut().forecast.take().filter(|forecast| {
+            forecast.is_for(self.run(), key)
+                && forecast
+                    .index()
+                    .expanded_gaps()
+                    .eq(self.index().expanded_gaps())
+        });
+        self.cursor().update_index();
+        let is_slow = self.document.program().is_some();
+        self.view_mut().forecast = kept.or_else(|| {
+            Forecast::new(
+                self.run(),
+                self.index(),
+                key,
+                is_slow,
+                !self.player.has_been_live(),
+            )
+        });
+    }
+
+    /// Two runs cannot share an axis that is fitted to one of them, so a comparison uses the run's
+    /// linear axis.
+    pub(in crate::session) fn unfit_axis_for_comparison(&mut self) {
+        if self.document.comparison().is_some() && self.view.viewport.scale().is_some() {
+            let axis = self.view.viewport.default_view().axis;
+            self.set_axis(axis);
+            self.view_mut()
+                .viewport
+                .set_returns_to_story(axis != Axis::Story);
+        }
+    }
+}
