@@ -209,11 +209,48 @@ fn every_scenario_has_exactly_one_topic_unless_it_retells_an_introduction() {
 }
 
 #[test]
+fn each_view_of_a_lab_has_an_id_and_opens_from_its_key_and_its_released_title() {
+    for &lab in LABS.iter() {
+        let spec = lab.spec();
+        for builtin in spec.scenarios {
+            let mut run = Run::new(builtin_scenario(spec.id, builtin.id));
+            run.seek(200);
+            for panel in run.views() {
+                let view = ViewId::own(lab, panel.title());
+                // The user names a queue.
+                let is_named_by_user = spec.id == "queue" && panel.title().starts_with("Queue ");
+                assert_eq!(
+                    view.id().is_none(),
+                    is_named_by_user,
+                    "{}: {view:?}",
+                    spec.id
+                );
+                assert_eq!(ViewId::from_key(lab, &view.to_key()), view);
+                assert_eq!(ViewId::from_key(lab, panel.title()), view);
+            }
+        }
+        for view in ViewId::COMMON {
+            assert_eq!(ViewId::from_key(lab, &view.to_key()), view);
+            assert_eq!(ViewId::from_key(lab, &view.title()), view);
+        }
+    }
+
+    let raft = labs::find("raft-lock").unwrap();
+    assert_eq!(
+        ViewId::own(raft, "Votes and logs").to_key(),
+        "own:votes-and-logs"
+    );
+    let namesake = ViewId::own(raft, "System");
+    assert_eq!(ViewId::from_key(raft, &namesake.to_key()), namesake);
+}
+
+#[test]
 fn panes_and_tables_exist_from_the_first_record_to_the_last() {
-    for spec in LABS.iter().map(|lab| lab.spec()) {
+    for &lab in LABS.iter() {
+        let spec = lab.spec();
         let titles = spec.screen.panes.into_iter().chain([spec.screen.table]);
         let titles: Vec<&str> = titles
-            .filter(|title| !title.is_empty() && ViewId::from_title(title, &[]).is_own(title))
+            .filter(|title| !title.is_empty() && ViewId::from_title(lab, title, &[]).is_own(title))
             .collect();
         let mut run = run(builtin_scenario(spec.id, "intro"));
         let length = run.trace().len();

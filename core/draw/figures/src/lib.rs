@@ -29,4 +29,4 @@ mod view_id;
 pub use caches::draw_cache_cards;
 pub use drawing::{Drawing, Hotspot, HotspotAction};
 pub use view::{View, ViewName, ViewSource, panel_description};
-pub use view_id::ViewId;
+pub use view_id::{OwnView, ViewId};

@@ -8,6 +8,7 @@ use crate::matrix::Matrix;
 use crate::ring::Ring;
 use crate::system::{RecentCards, System};
 use crate::table::Table;
+use crate::view_id::slug;
 use crate::view_id::{SYSTEM_FORMER_TITLE, ViewId};
 use lightcone_diagram::scene::Point;
 use lightcone_diagram::{DiagramIndex, PhraseLog, Words};
@@ -78,16 +79,6 @@ pub fn panel_description(panel: &Panel) -> &str {
     }
 }
 
-fn slug(title: &str) -> String {
-    let lower = title.to_lowercase();
-    Vec::from_iter(
-        lower
-            .split(|c: char| !c.is_alphanumeric())
-            .filter(|word| !word.is_empty()),
-    )
-    .join("-")
-}
-
 impl<'a> ViewSource<'a> {
     pub fn new(
         run: &'a Run,
@@ -125,7 +116,8 @@ impl<'a> ViewSource<'a> {
     /// The lab's own views, then those of every lab, then each chart that has data.
     pub fn view_names(&self) -> Vec<ViewName> {
         let panels = self.run.views();
-        let mut views = Vec::from_iter(panels.iter().map(ViewId::of_panel));
+        let lab = self.run.scenario().lab;
+        let mut views = Vec::from_iter(panels.iter().map(|panel| ViewId::own(lab, panel.title())));
         views.extend(ViewId::COMMON);
         views.push(ViewId::Charts);
         let charts = self.charts();
@@ -138,7 +130,10 @@ impl<'a> ViewSource<'a> {
         let mut names: Vec<ViewName> = Vec::new();
         for view in views {
             let title = view.title_among(&panels);
-            let id = slug(&title);
+            let id = match &view {
+                ViewId::Own(_) if let Some(id) = view.id() => id.into(),
+                _ => slug(&title),
+            };
             let is_taken = id.is_empty() || names.iter().any(|name| name.id == id);
             names.push(ViewName {
                 view,
@@ -174,7 +169,9 @@ impl<'a> ViewSource<'a> {
             .filter(|builtin| !builtin.is_introduction())
             .map_or(&[][..], |builtin| builtin.lesson);
 
-        let panes = screen.panes.map(|title| ViewId::from_title(title, &panels));
+        let panes = screen
+            .panes
+            .map(|title| ViewId::from_title(scenario.lab, title, &panels));
         let mut first_pane = panes[0].panel(&panels);
         if first_pane.is_none() && !panes.contains(&ViewId::ClockTable) {
             first_pane = panels.first();
@@ -196,7 +193,9 @@ impl<'a> ViewSource<'a> {
             .iter()
             .find_map(|title| panel(title))
             .or(main)
-            .map_or(ViewId::ClockTable, ViewId::of_panel)
+            .map_or(ViewId::ClockTable, |panel| {
+                ViewId::own(scenario.lab, panel.title())
+            })
     }
 
     /// One of the lab's own views, with all its rows.

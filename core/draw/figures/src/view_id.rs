@@ -1,9 +1,12 @@
 //! Identifies a view. Labs and guides name views by title, which [`ViewId::from_title`] converts.
 
+use lightcone_protocol::Lab;
 use lightcone_trace::frame::Panel;
 
 /// What released labs, guides and commands call [`ViewId::System`].
 pub(crate) const SYSTEM_FORMER_TITLE: &str = "Cluster";
+/// Keeps the key of a lab's view apart from those of the common views.
+const OWN_KEY_PREFIX: &str = "own:";
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
@@ -16,30 +19,86 @@ pub enum ViewId {
     Charts,
     /// One of them, by its heading.
     Chart(String),
-    /// A view of one lab or program. A [`Panel`] has no other key than its title.
-    Own(String),
+    Own(OwnView),
+}
+
+/// A view of one lab or program.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct OwnView {
+    /// `None` if the user has named the view, such as a program's.
+    id: Option<&'static str>,
+    /// A [`Panel`] has no other key.
+    title: String,
 }
 
 impl ViewId {
     /// The views that a pane can show in every lab.
     pub const COMMON: [ViewId; 3] = [ViewId::System, ViewId::Relation, ViewId::ClockTable];
 
-    pub fn of_panel(panel: &Panel) -> ViewId {
-        ViewId::Own(panel.title().into())
+    /// The lab's own view with this title.
+    pub fn own(lab: &dyn Lab, title: &str) -> ViewId {
+        let mut listed = lab.script_profile().view_ids.iter();
+        ViewId::Own(OwnView {
+            id: listed.find(|(_, known)| *known == title).map(|(id, _)| *id),
+            title: title.into(),
+        })
     }
 
     /// The view that a lab or a guide means by a title. The lab's own `panels` come first. They
     /// come and go during a run, so an unknown title is taken for one of them too.
-    pub fn from_title(title: &str, panels: &[Panel]) -> ViewId {
-        let own = ViewId::Own(title.into());
+    pub fn from_title(lab: &dyn Lab, title: &str, panels: &[Panel]) -> ViewId {
+        let own = ViewId::own(lab, title);
         if own.panel(panels).is_some() {
             return own;
         }
+        ViewId::common_titled(title).unwrap_or(own)
+    }
+
+    fn common_titled(title: &str) -> Option<ViewId> {
         if title == SYSTEM_FORMER_TITLE {
-            return ViewId::System;
+            return Some(ViewId::System);
         }
+        ViewId::COMMON
+            .into_iter()
+            .find(|view| view.title() == title)
+    }
+
+    /// What stays when the view is reworded, unless the user has named it.
+    pub fn id(&self) -> Option<&'static str> {
+        match self {
+            ViewId::System => Some("system"),
+            ViewId::Relation => Some("relation"),
+            ViewId::ClockTable => Some("clock-table"),
+            ViewId::Charts => Some("charts"),
+            ViewId::Chart(_) => None,
+            ViewId::Own(own) => own.id,
+        }
+    }
+
+    /// The form in which a choice of this view is stored.
+    pub fn to_key(&self) -> String {
+        match self {
+            ViewId::Own(own) => format!("{OWN_KEY_PREFIX}{}", own.id.unwrap_or(&own.title)),
+            _ => self.id().map_or_else(|| self.title(), String::from),
+        }
+    }
+
+    /// Reads a [key](ViewId::to_key), or the title that a released page has stored.
+    pub fn from_key(lab: &dyn Lab, key: &str) -> ViewId {
+        let own_key = key.strip_prefix(OWN_KEY_PREFIX);
         let mut common = ViewId::COMMON.into_iter();
-        common.find(|view| view.title() == title).unwrap_or(own)
+        let common = common.find(|view| view.id() == Some(key));
+        if let Some(view) = common.or_else(|| ViewId::common_titled(key)) {
+            return view;
+        }
+
+        // Each id was made from the title that its view had when it was released.
+        let id = own_key.map_or_else(|| slug(key), String::from);
+        let mut listed = lab.script_profile().view_ids.iter();
+        match listed.find(|(known, _)| *known == id) {
+            Some((_, title)) => ViewId::own(lab, title),
+            None => ViewId::own(lab, own_key.unwrap_or(key)),
+        }
     }
 
     pub fn title(&self) -> String {
@@ -49,7 +108,7 @@ impl ViewId {
             ViewId::ClockTable => "Clock table".into(),
             ViewId::Charts => "Charts".into(),
             ViewId::Chart(heading) => format!("Chart: {heading}"),
-            ViewId::Own(title) => title.clone(),
+            ViewId::Own(own) => own.title.clone(),
         }
     }
 
@@ -57,7 +116,7 @@ impl ViewId {
     /// of that name keeps its former title.
     pub fn title_among(&self, panels: &[Panel]) -> String {
         let title = self.title();
-        if *self == ViewId::System && ViewId::from_title(&title, panels) != *self {
+        if *self == ViewId::System && panels.iter().any(|panel| panel.title() == title) {
             SYSTEM_FORMER_TITLE.into()
         } else {
             title
@@ -66,11 +125,21 @@ impl ViewId {
 
     /// Whether it is the lab's own view with this title.
     pub fn is_own(&self, title: &str) -> bool {
-        matches!(self, ViewId::Own(own) if own == title)
+        matches!(self, ViewId::Own(own) if own.title == title)
     }
 
     /// Its data, if it is among a lab's own views.
     pub fn panel<'a>(&self, panels: &'a [Panel]) -> Option<&'a Panel> {
         panels.iter().find(|panel| self.is_own(panel.title()))
     }
+}
+
+pub(crate) fn slug(title: &str) -> String {
+    let lower = title.to_lowercase();
+    Vec::from_iter(
+        lower
+            .split(|c: char| !c.is_alphanumeric())
+            .filter(|word| !word.is_empty()),
+    )
+    .join("-")
 }

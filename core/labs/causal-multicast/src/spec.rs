@@ -148,6 +148,11 @@ pub(super) static SPEC: LabSpec = LabSpec {
 
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.view_ids = &[
+        ("held-back", "Held back"),
+        ("deliveries", "Deliveries"),
+        ("vectors", "Vectors"),
+    ];
     profile.phrases = lightcone_lab_common::peers::PHRASES;
     profile.process_nouns = &[("process|node", "P")];
     profile.textbook_settings = &[("links", "\"unordered\"")];

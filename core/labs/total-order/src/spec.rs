@@ -181,6 +181,11 @@ pub(super) static SPEC: LabSpec = LabSpec {
 
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.view_ids = &[
+        ("hold-back-queues", "Hold-back queues"),
+        ("deliveries", "Deliveries"),
+        ("accounts", "Accounts"),
+    ];
     profile.phrases = lightcone_lab_common::peers::PHRASES;
     profile.process_nouns = &[("process|node", "P")];
     profile.textbook_settings = &[("text_amounts", "true")];

@@ -65,6 +65,11 @@ pub struct ScriptProfile {
     pub timer_names: &'static [(&'static str, &'static str)],
     /// The setting for the duration of a disk write, by which a diagram finds the write's cause.
     pub disk_time_setting: Option<&'static str>,
+    /// The id and the title of each view that the lab names. Stored layouts and `--view` use the
+    /// id, so it stays when the title is reworded.
+    pub view_ids: &'static [(&'static str, &'static str)],
+    /// The name of the message that hands a consumer an item, whose id a call of curl may cite.
+    pub delivery_message: Option<&'static str>,
     /// The title of a view that sums up others, with their titles. They share a menu entry.
     pub combined_view: Option<(&'static str, &'static [&'static str])>,
     /// Scripts with `vary` and `measure` lines, each with a `title` line.
@@ -114,6 +119,8 @@ impl ScriptProfile {
         has_sequential_requests: false,
         timer_names: &[],
         disk_time_setting: None,
+        view_ids: &[],
+        delivery_message: None,
         combined_view: None,
         experiments: &[],
         measures: &[],

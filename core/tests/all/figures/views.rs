@@ -90,7 +90,7 @@ pub(crate) fn assert_legible(drawing: &Drawing, name: &str) {
 
 fn figure(run: &Run, title: &str, moment: Moment) -> Vec<SceneItem> {
     let mut figure = ViewFigure::default();
-    figure.view = ViewId::from_title(title, &run.views());
+    figure.view = ViewId::from_title(run.scenario().lab, title, &run.views());
     figure.moment = moment;
     figure
         .lay_out(ViewSource::of(run, &DiagramIndex::of(run)))
@@ -211,7 +211,7 @@ fn slides_keep_their_lanes_in_place_and_reveal_nothing_early() {
         Some(DetailLevel::Summary),
         None,
     ] {
-        let logs = ViewId::Own("Logs".into());
+        let logs = ViewId::own(run.scenario().lab, "Logs");
         let slides = lay_out_slides(ViewSource::of(&run, &index), &logs, detail).unwrap();
         assert_eq!(slides.len(), 4);
         let lanes = |page: usize| {
@@ -246,7 +246,7 @@ fn each_slide_of_a_long_deck_draws_its_own_step() {
         crate::sentences::run_script(&format!("lab vector-clocks\n{}", String::from_iter(lines)));
     let index = DiagramIndex::of(&run);
     let detail = Some(DetailLevel::Automatic);
-    let view = ViewId::Own("Clock table".into());
+    let view = ViewId::own(run.scenario().lab, "Clock table");
     let slides = lay_out_slides(ViewSource::of(&run, &index), &view, detail).unwrap();
     assert_eq!(slides.len(), 60);
     for (page, slide) in slides.iter().enumerate() {
@@ -310,9 +310,12 @@ fn the_start_has_roles_but_no_request_or_fault() {
 
 #[test]
 fn a_lab_can_name_the_system_by_either_title() {
-    let panels = play("mesi", "intro").views();
+    let run = play("mesi", "intro");
     for title in ["System", "Cluster"] {
-        assert_eq!(ViewId::from_title(title, &panels), ViewId::System);
+        assert_eq!(
+            ViewId::from_title(run.scenario().lab, title, &run.views()),
+            ViewId::System
+        );
     }
 }
 

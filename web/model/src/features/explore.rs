@@ -247,7 +247,7 @@ impl Explorer {
     /// The title of the search's lab, if another lab is open now.
     pub fn other_lab_title(&self, session: &Session) -> Option<&'static str> {
         self.lab
-            .filter(|lab| lab.title != session.lab().spec().title)
+            .filter(|lab| lab.id != session.lab().spec().id)
             .map(|lab| lab.title)
     }
 

@@ -1,7 +1,7 @@
 //! The screen layout: sizes, closed panels and the largest area. Stored per lab, since labs need
 //! different layouts.
 
-use super::screen::{Section, ViewId};
+use super::screen::Section;
 use crate::lists::toggle;
 
 /// A part of the screen that can be closed.
@@ -88,8 +88,8 @@ pub struct PanelLayout {
     below_px: Option<u32>,
     closed: Vec<PanelSlot>,
     pub main_area: MainArea,
-    /// The view that the user has enlarged last.
-    pub(crate) main_view: Option<ViewId>,
+    /// The key of the view that the user has enlarged last.
+    pub(crate) main_view: Option<String>,
 }
 
 impl Default for PanelLayout {
@@ -151,13 +151,12 @@ impl PanelLayout {
     pub(crate) fn to_text(&self) -> String {
         let closed: Vec<&str> = self.closed.iter().map(|slot| slot.id()).collect();
         let below = self.below_px.map_or("-".into(), |px| px.to_string());
-        let view = self.main_view.as_ref().map(ViewId::title);
         format!(
             "- {} {below} {} {} {}",
             self.right_px,
             closed.join(","),
             self.main_area,
-            view.unwrap_or_default()
+            self.main_view.as_deref().unwrap_or_default()
         )
     }
 
@@ -181,7 +180,7 @@ impl PanelLayout {
         let main_area = words.next().unwrap_or_default();
         layout.main_area = main_area.parse().unwrap_or_default();
         let view = words.next().filter(|view| !view.is_empty());
-        layout.main_view = view.map(|view| ViewId::from_title(view, &[]));
+        layout.main_view = view.map(String::from);
         layout
     }
 
@@ -205,7 +204,7 @@ mod tests {
         layout.set_size(SplitterEdge::Below, 1e9);
         layout.toggle(PanelSlot::Section(Section::Rules));
         layout.main_area = MainArea::Whole;
-        layout.main_view = Some(ViewId::Own("Votes and logs".into()));
+        layout.main_view = Some("own:A program’s view".into());
         assert_eq!(PanelLayout::from_text(&layout.to_text()), layout);
         assert_eq!(
             layout.size_px(SplitterEdge::Below),

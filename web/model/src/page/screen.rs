@@ -128,14 +128,18 @@ pub struct ScreenState {
 
 /// The lab's own views, then those of every lab.
 pub fn all_views(s: &Session) -> impl Iterator<Item = ViewId> {
-    let own = s.document.panels().iter().map(ViewId::of_panel);
+    let own = s
+        .document
+        .panels()
+        .iter()
+        .map(|panel| ViewId::own(s.lab(), panel.title()));
     own.chain(ViewId::COMMON)
 }
 
 /// The view that sums up this one and another, as "Votes and logs" does for "Logs".
 pub fn combined_view(s: &Session, view: &ViewId) -> Option<ViewId> {
     let (title, parts) = s.lab().script_profile().combined_view?;
-    let combined = ViewId::Own(title.into());
+    let combined = ViewId::own(s.lab(), title);
     let is_part = parts.iter().any(|part| view.is_own(part));
     (is_part && has_view(s, &combined)).then_some(combined)
 }
@@ -286,7 +290,9 @@ impl ScreenState {
             let first = s.document.panels().first();
             panes = [
                 ViewId::System,
-                first.map_or(ViewId::ClockTable, ViewId::of_panel),
+                first.map_or(ViewId::ClockTable, |panel| {
+                    ViewId::own(s.lab(), panel.title())
+                }),
             ];
         }
 
@@ -320,7 +326,7 @@ impl ScreenState {
             && self.guide_views.is_empty()
             && !panes.iter().any(is_variables)
         {
-            panes[RIGHT_PANE] = ViewId::Own(VARIABLES_VIEW.into());
+            panes[RIGHT_PANE] = ViewId::own(s.lab(), VARIABLES_VIEW);
         }
         panes
     }
@@ -380,7 +386,7 @@ mod tests {
         let s = default_session();
         let mut screen = ScreenState::default();
         let best = screen.panes(&s);
-        screen.set_pane(screen.panes(&s), 1, ViewId::Own("Votes and logs".into()));
+        screen.set_pane(screen.panes(&s), 1, ViewId::own(s.lab(), "Votes and logs"));
         assert_eq!(screen.panes(&s), best);
     }
 }

@@ -238,8 +238,9 @@ impl Page {
             return None;
         }
         let s = self.store.read();
-        match &self.layout.main_view {
-            Some(view) if has_view(&s, view) => Some(view.clone()),
+        let key = self.layout.main_view.as_ref();
+        match key.map(|key| ViewId::from_key(s.lab(), key)) {
+            Some(view) if has_view(&s, &view) => Some(view),
             _ => Some(self.panes()[self.screen.single_pane(&s)].clone()),
         }
     }

@@ -215,7 +215,7 @@ impl Document {
 
     /// The view that the lab or a guide means by a title.
     pub fn view_titled(&self, title: &str) -> ViewId {
-        ViewId::from_title(title, self.panels())
+        ViewId::from_title(self.lab(), title, self.panels())
     }
 
     pub fn builtin(&self) -> Option<&'static BuiltinScenario> {

@@ -199,8 +199,8 @@ fn the_labels_of_a_state_diagram_stay_apart() {
         let mut tab = open_script(&script, SIZES[0]);
         tab.go_to_end();
         let session = tab.session();
-        let view =
-            ViewSource::of(session.run(), session.index()).view(&ViewId::Own("Transitions".into()));
+        let view = ViewSource::of(session.run(), session.index())
+            .view(&ViewId::own(session.lab(), "Transitions"));
         for room in [(340.0, 140.0), (400.0, 190.0), (480.0, 300.0)] {
             let drawing = view.draw(room);
             let scene = Scene {

@@ -222,10 +222,8 @@ fn a_view_has_a_pane_only_if_the_run_fills_it_or_the_user_chooses_it() {
         (view_titles(&tab), tab.page.pane_height()),
         (vec!["Variables".into()], PaneHeight::Table)
     );
-    tab.run(Command::Screen(ScreenCommand::SetPane(
-        0,
-        ViewId::Own("Output".into()),
-    )));
+    let output = ViewId::own(tab.session().lab(), "Output");
+    tab.run(ScreenCommand::SetPane(0, output).into());
     assert_eq!(view_titles(&tab), ["Output", "Variables"]);
 }
 
@@ -258,7 +256,7 @@ fn the_variables_of_an_algorithm_appear_with_its_code() {
     assert_eq!(view_titles(&tab), ["Variables"], "it has no other view");
     tab.follow_link("#lab=program/failure-detector");
     for has_code in [false, true, false] {
-        let variables = ViewId::Own("Variables".into());
+        let variables = ViewId::own(tab.session().lab(), "Variables");
         assert_eq!(view_titles(&tab).contains(&variables.title()), has_code);
         assert_eq!(tab.page.offered_views().contains(&variables), has_code);
         tab.run(Command::Program(ProgramCommand::ToggleCode));
@@ -270,7 +268,7 @@ fn a_programs_own_view_called_system_keeps_that_name() {
     let table = "@show_table(\"System\")\ndef mine():\n    return [{\"Size\": 3}]\n";
     let mut tab = Tab::open("");
     open(&mut tab, &format!("{VOTERS}{table}"));
-    let own = ViewId::Own("System".into());
+    let own = ViewId::own(tab.session().lab(), "System");
     assert!(tab.page.shown_views().iter().any(|(_, view)| *view == own));
 
     let s = tab.session();

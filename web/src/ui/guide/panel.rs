@@ -10,6 +10,7 @@ use lightcone_model::features::guide::{
 };
 use lightcone_model::page::command::Command;
 use lightcone_model::session::Session;
+use lightcone_spec::LabSpec;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -46,7 +47,7 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
         );
     }
     if player.is_other_scenario_open(&s) && !player.is_finished {
-        return render_other_run_notice(&player, s.lab().spec().title, &on_guide_command);
+        return render_other_run_notice(&player, s.lab().spec(), &on_guide_command);
     }
     let (title, body) = match &player.results.submission {
         _ if !player.is_finished => (
@@ -203,12 +204,12 @@ fn render_footer(player: &GuidePlayer, on_guide_command: &Callback<GuideCommand>
 /// Replaces the step with navigation while another lab or scenario is open.
 fn render_other_run_notice(
     player: &GuidePlayer,
-    lab: &str,
+    lab: &LabSpec,
     on_guide_command: &Callback<GuideCommand>,
 ) -> Html {
     let is_guide_lab = player
         .lab_at_step(player.current_step)
-        .is_some_and(|step_lab| step_lab.spec().title == lab);
+        .is_some_and(|step_lab| step_lab.spec().id == lab.id);
     html! {
         <section class="card guide elsewhere" aria-label="Guide">
             <div class="guide-head">
@@ -222,7 +223,7 @@ fn render_other_run_notice(
                 </button>
                 if !is_guide_lab {
                     <button onclick={send(on_guide_command, GuideCommand::Open)}>
-                        { format!("Guide to {lab}") }
+                        { format!("Guide to {}", lab.title) }
                     </button>
                 }
             </div>

@@ -246,8 +246,9 @@ fn view_picker(
         .map(|comparison| comparison.run.views());
     let choice = |other: &ViewId| {
         let mut text = other.title_among(s.document.panels());
-        if let (ViewId::Own(title), Some(compared)) = (other, &compared)
-            && TableComparison::new(title, [s.document.panels(), compared]).has_differences()
+        if let (ViewId::Own(_), Some(compared)) = (other, &compared)
+            && TableComparison::new(&other.title(), [s.document.panels(), compared])
+                .has_differences()
         {
             text += " (differs)";
         }

@@ -71,6 +71,11 @@ const PHRASES: &[(&str, &str)] = &[
 
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.view_ids = &[
+        ("buffers", "Buffers"),
+        ("stores", "Stores"),
+        ("clocks", "Clocks"),
+    ];
     profile.phrases = PHRASES;
     profile.process_nouns = &[("n|s|r|replica|server", "node"), ("c", "client")];
     profile.background_kinds = &["anti-entropy"];

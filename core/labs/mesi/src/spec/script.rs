@@ -36,6 +36,13 @@ const PHRASES: &[(&str, &str)] = &[
 
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.view_ids = &[
+        ("caches", "Caches"),
+        ("transitions", "Transitions"),
+        ("states", "States"),
+        ("counters", "Counters"),
+        ("accesses", "Accesses"),
+    ];
     profile.phrases = PHRASES;
     profile.process_nouns = &[("p|cpu|core|processor|process", "C")];
     profile.size_settings = &["caches"];

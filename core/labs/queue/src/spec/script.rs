@@ -3,6 +3,8 @@
 use crate::protocol::{BrokerReply, ClientRequest, ControlKind, Message, StoredMessage};
 use lightcone_protocol::{Answers, ScriptProfile};
 
+const DELIVERY_MESSAGE: &str = "Deliver";
+
 /// Other ways to write a request in a script, as (pattern, request). The first match wins.
 ///
 /// In a pattern, `a|b` is either word, `a?` is optional, `$a` captures one word and `$a+` several.
@@ -55,6 +57,14 @@ const PHRASES: &[(&str, &str)] = &[
 
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.view_ids = &[
+        ("ring", "Ring"),
+        ("queues-and-lag", "Queues and lag"),
+        ("brokers", "Brokers"),
+        ("deliveries", "Deliveries"),
+        ("timing", "Timing"),
+    ];
+    profile.delivery_message = Some(DELIVERY_MESSAGE);
     profile.phrases = PHRASES;
     profile.process_nouns = &[("c|worker", "w")];
     profile.size_settings = &["brokers", "producers", "consumers"];
@@ -68,7 +78,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         "DeadLetters",
         "Redrive",
         "Confirm",
-        "Deliver",
+        DELIVERY_MESSAGE,
         "Empty",
         "Reply",
         "Heartbeat",
@@ -148,7 +158,7 @@ pub(crate) fn message_name(message: &Message) -> &'static str {
         },
         Message::Answer { answer, .. } => match answer {
             BrokerReply::Produced => "Confirm",
-            BrokerReply::Delivered { .. } => "Deliver",
+            BrokerReply::Delivered { .. } => DELIVERY_MESSAGE,
             BrokerReply::Empty => "Empty",
             BrokerReply::Acked(_) | BrokerReply::Called(..) => "Reply",
         },

@@ -51,6 +51,14 @@ const PHRASES: &[(&str, &str)] = &[
 
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.view_ids = &[
+        ("logs", "Logs"),
+        ("who-waits-for-whom", "Who waits for whom"),
+        ("locks", "Locks"),
+        ("votes", "Votes"),
+        ("failure-detector", "Failure detector"),
+        ("votes-and-logs", "Votes and logs"),
+    ];
     profile.phrases = PHRASES;
     profile.process_nouns = &[("n|node", "S"), ("c|", "client_")];
     profile.combined_view = Some(("Votes and logs", &["Votes", "Logs"]));

@@ -58,6 +58,15 @@ const PHRASES: &[(&str, &str)] = &[
 
 pub(crate) const PROFILE: ScriptProfile = {
     let mut profile = ScriptProfile::DEFAULT;
+    profile.view_ids = &[
+        ("queue", "Queue"),
+        ("tree", "Tree"),
+        ("file-access-log", "File access log"),
+        ("file", "File"),
+        ("sessions", "Sessions"),
+        ("transaction-logs", "Transaction logs"),
+        ("epochs", "Epochs"),
+    ];
     profile.phrases = PHRASES;
     profile.process_nouns = &[("s", "zk")];
     profile.size_settings = &["servers", "clients"];

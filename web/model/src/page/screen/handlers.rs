@@ -70,7 +70,7 @@ impl Page {
     }
 
     fn enlarge(&mut self, view: ViewId) {
-        self.layout.main_view = Some(view);
+        self.layout.main_view = Some(view.to_key());
         self.open_tool(None);
         let area = match self.layout.main_area {
             MainArea::Diagram => MainArea::Views,
