@@ -38,6 +38,22 @@ fn lower_layers_of_the_page_do_not_use_higher_ones() {
 }
 
 #[test]
+fn imports_in_the_pages_model_point_one_way() {
+    let without_tests = |group: &str| {
+        let mut files = sources(&["web/model/src"]);
+        files.retain(|(name, _)| {
+            let is_test = name.ends_with("/tests.rs") || name.contains("/tests/");
+            name.starts_with(&format!("web/model/src/{group}")) && !is_test
+        });
+        files
+    };
+    let higher = ["crate::features", "crate::page", "crate::session"];
+    assert_eq!(uses(&without_tests("persistence"), &higher), [""; 0]);
+    assert_eq!(uses(&without_tests("session"), &higher[..2]), [""; 0]);
+    assert!(!uses(&without_tests("page"), &higher[..1]).is_empty());
+}
+
+#[test]
 fn the_library_lists_its_exports() {
     let facade = sources(&["core/src"]);
     assert_eq!(uses(&facade, &["::*", "{*", " *,"]), [""; 0]);

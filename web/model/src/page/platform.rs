@@ -6,7 +6,7 @@ use super::jobs::{Job, WorkerMessage};
 use super::parts::Part;
 use crate::features::log_viewer::{MatchJob, Utf16Matches};
 use crate::features::memory_trace::FileId;
-use crate::persistence::storage::Storage;
+use crate::persistence::storage::StorageHost;
 use crate::session::Session;
 use lightcone_base::decode::DecodedText;
 use lightcone_diagram::scene::Scene;
@@ -102,7 +102,7 @@ pub trait Worker {
     fn set_paused(&self, paused: bool);
 }
 
-pub trait Platform {
+pub trait Platform: StorageHost {
     /// The labs that the page offers.
     fn labs(&self) -> Labs;
 
@@ -115,7 +115,6 @@ pub trait Platform {
     fn request_frame(&self);
     /// Milliseconds since the page was opened.
     fn now_ms(&self) -> f64;
-    fn unix_time_ms(&self) -> u64;
 
     // The address and the history.
 
@@ -185,9 +184,8 @@ pub trait Platform {
     /// Moves the messages and timers of the System view.
     fn animate_system(&self, session: &Session);
 
-    // Storage and files.
+    // Files.
 
-    fn storage(&self) -> &dyn Storage;
     /// Fetches a file of this site; `None` on failure.
     fn fetch(&self, path: &str, on_done: Callback<Option<Vec<u8>>>);
     /// The size is in bytes.

@@ -24,7 +24,7 @@ use std::rc::Rc;
 impl Page {
     pub fn open(platform: Rc<dyn Platform>) -> Page {
         let _non_blocking = platform.limit_program_time(PROGRAM_COMMAND_BUDGET_MS);
-        let work = Rc::new(WorkStore::new(Rc::clone(&platform)));
+        let work = Rc::new(WorkStore::new(platform.clone()));
         let (session, problem) = initial_session(&*platform, &work);
         let mut page = Page::new(platform, work, session);
         let is_explained = page.finish_startup();

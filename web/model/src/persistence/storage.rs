@@ -9,6 +9,12 @@ pub enum StorageArea {
     Local,
 }
 
+/// What the user's work needs of the page's surroundings.
+pub trait StorageHost {
+    fn storage(&self) -> &dyn Storage;
+    fn unix_time_ms(&self) -> u64;
+}
+
 /// The browser's key-value storage.
 pub trait Storage {
     /// `None` also if the browser denies access.

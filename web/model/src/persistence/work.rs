@@ -22,7 +22,7 @@ pub use item::{Item, Kind, Version};
 pub(crate) use item::{hash, text_field};
 
 use super::storage::StorageArea::Local;
-use crate::page::platform::Platform;
+use super::storage::StorageHost;
 use item::KEY_PREFIX;
 use lightcone_base::sort::sort_by_key;
 use std::cell::{Cell, RefCell};
@@ -43,7 +43,7 @@ struct PendingSave {
 }
 
 pub struct WorkStore {
-    platform: Rc<dyn Platform>,
+    host: Rc<dyn StorageHost>,
     /// The saves that have failed. Their items can be listed, opened and backed up until the tab
     /// closes.
     pending: RefCell<Vec<PendingSave>>,
@@ -61,9 +61,9 @@ impl PartialEq for WorkStore {
 }
 
 impl WorkStore {
-    pub fn new(platform: Rc<dyn Platform>) -> WorkStore {
+    pub fn new(host: Rc<dyn StorageHost>) -> WorkStore {
         WorkStore {
-            platform,
+            host,
             pending: RefCell::default(),
             is_read_only: Cell::new(false),
             has_saved_work: Cell::new(false),
@@ -77,7 +77,7 @@ impl WorkStore {
 
     /// The items of one kind or of all kinds, newest first.
     pub fn items(&self, kind: Option<Kind>) -> Vec<Item> {
-        let mut items = stored_items(&*self.platform, kind);
+        let mut items = stored_items(&*self.host, kind);
         for PendingSave { item, replaces } in self.pending.borrow().iter() {
             items.retain(|old| old.version != item.version && !replaces.contains(&old.version));
             if kind.is_none_or(|kind| kind == item.version.kind) {
@@ -104,7 +104,7 @@ impl WorkStore {
 
     pub fn get(&self, version: Version) -> Option<Item> {
         if !self.is_pending(version)
-            && let Some(value) = self.platform.storage().read(Local, &version.key())
+            && let Some(value) = self.host.storage().read(Local, &version.key())
         {
             return Item::parse(&value);
         }
@@ -135,7 +135,7 @@ impl WorkStore {
     /// Saves the next revision of `seen`, or else a new item.
     pub fn save(&self, item: Item, seen: Option<Version>) -> Version {
         // Should two ids ever be equal, their revisions still keep the items apart.
-        let new_id = item.version.revision ^ self.platform.unix_time_ms();
+        let new_id = item.version.revision ^ self.host.unix_time_ms();
         let id = seen.map_or(new_id, |seen| seen.id);
         self.save_as(id, item, seen.as_slice())
     }
@@ -155,7 +155,7 @@ impl WorkStore {
             item.saved_at_ms = previous.saved_at_ms;
         }
         if is_edit {
-            item.saved_at_ms = Some(self.platform.unix_time_ms());
+            item.saved_at_ms = Some(self.host.unix_time_ms());
         }
         self.put(item, seen.to_vec());
         version
@@ -211,10 +211,10 @@ impl WorkStore {
 
     /// Writes an item and removes the revisions that it replaces. Returns whether that succeeded.
     fn write(&self, save: &PendingSave) -> bool {
-        let storage = self.platform.storage();
+        let storage = self.host.storage();
         let key = save.item.version.key();
         let value = save.item.to_value();
-        let now_ms = self.platform.unix_time_ms();
+        let now_ms = self.host.unix_time_ms();
         // If storage is full, make room. Compressing the runs of released versions loses nothing.
         while !storage.write(Local, &key, &value) {
             if !released::compress_one_run(storage) && !earlier::drop_one(storage, now_ms) {
@@ -243,7 +243,7 @@ impl WorkStore {
     /// Asks the browser to keep the site's data, once this tab has saved some work.
     pub(crate) fn request_persistence(&self) {
         if self.has_saved_work.get() && !self.has_requested_persistence.replace(true) {
-            self.platform.storage().request_persistence();
+            self.host.storage().request_persistence();
         }
     }
 
@@ -266,7 +266,7 @@ impl WorkStore {
 
     /// The earlier versions of all items, newest first.
     pub fn earlier_versions(&self) -> Vec<(EarlierVersion, Item)> {
-        let storage = self.platform.storage();
+        let storage = self.host.storage();
         let read = |earlier: EarlierVersion| Some((earlier, earlier.read(storage)?));
         earlier::list(storage)
             .into_iter()
@@ -277,7 +277,7 @@ impl WorkStore {
     /// Makes an earlier version current work again. Unless its item has been deleted, it becomes a
     /// new item, so that both stay. `None` if it has been dropped meanwhile.
     pub(crate) fn restore(&self, earlier: EarlierVersion) -> Option<Item> {
-        let storage = self.platform.storage();
+        let storage = self.host.storage();
         let mut item = earlier.read(storage)?;
         let Version { kind, id, .. } = item.version;
         let version = if self.revisions(kind, id).is_empty() {
@@ -297,7 +297,7 @@ impl WorkStore {
     }
 
     pub(crate) fn erase_earlier(&self, version: Version) {
-        let storage = self.platform.storage();
+        let storage = self.host.storage();
         for earlier in earlier::list(storage) {
             if earlier.belongs_to(version) {
                 earlier.remove(storage);
@@ -308,14 +308,14 @@ impl WorkStore {
     /// What the start screen does not list only grows, such as the progress in a guide.
     fn keep_earlier(&self, item: &Item, replacement: Replacement) {
         if item.is_listed() {
-            let now_ms = self.platform.unix_time_ms();
-            earlier::keep(self.platform.storage(), item, replacement, now_ms);
+            let now_ms = self.host.unix_time_ms();
+            earlier::keep(self.host.storage(), item, replacement, now_ms);
         }
     }
 
     /// Removes a revision from storage, and returns it if it was there.
     fn take_stored(&self, version: Version) -> Option<Item> {
-        let storage = self.platform.storage();
+        let storage = self.host.storage();
         let released = released::take(storage, version);
         let value = storage.take(Local, &version.key());
         value.as_deref().and_then(Item::parse).or(released)
@@ -323,8 +323,8 @@ impl WorkStore {
 }
 
 /// What is in the browser's storage, newest first. This never loads a program.
-pub(crate) fn stored_items(platform: &dyn Platform, kind: Option<Kind>) -> Vec<Item> {
-    let storage = platform.storage();
+pub(crate) fn stored_items(host: &dyn StorageHost, kind: Option<Kind>) -> Vec<Item> {
+    let storage = host.storage();
     let prefix = format!("{KEY_PREFIX}{}", kind.map_or("", Kind::id));
     let mut items = Vec::new();
     for key in storage.keys(Local) {

@@ -15,7 +15,7 @@ use lightcone_model::page::platform::{
     Callback, CanvasId, DeckFile, DecodedFiles, FigureFile, Guard, HistoryEntryId, Listener,
     Platform, PngImage, Region, StoppedLoad, Worker,
 };
-use lightcone_model::persistence::storage::{Storage, StorageArea};
+use lightcone_model::persistence::storage::{Storage, StorageArea, StorageHost};
 use lightcone_model::session::Session;
 use percent_encoding::percent_decode_str;
 use std::cell::{Cell, RefCell};
@@ -274,6 +274,18 @@ impl Storage for Browser {
     }
 }
 
+impl StorageHost for Browser {
+    fn storage(&self) -> &dyn Storage {
+        self
+    }
+
+    fn unix_time_ms(&self) -> u64 {
+        // Unlike `clock_ms`, it is shared by a test's tabs.
+        thread_local!(static TIME_MS: Cell<u64> = const { Cell::new(0) });
+        TIME_MS.replace(TIME_MS.get() + 1)
+    }
+}
+
 impl Platform for Browser {
     fn labs(&self) -> Labs {
         BUILT_IN
@@ -300,12 +312,6 @@ impl Platform for Browser {
 
     fn now_ms(&self) -> f64 {
         self.clock_ms.replace(self.clock_ms.get() + CLOCK_READ_MS)
-    }
-
-    fn unix_time_ms(&self) -> u64 {
-        // Unlike `clock_ms`, it is shared by a test's tabs.
-        thread_local!(static TIME_MS: Cell<u64> = const { Cell::new(0) });
-        TIME_MS.replace(TIME_MS.get() + 1)
     }
 
     fn current_url(&self) -> String {
@@ -415,10 +421,6 @@ impl Platform for Browser {
 
     fn canvas_size(&self, _canvas: CanvasId) -> Option<(f64, f64)> {
         Some(self.device.borrow().canvas_size)
-    }
-
-    fn storage(&self) -> &dyn Storage {
-        self
     }
 
     fn fetch(&self, path: &str, on_done: Callback<Option<Vec<u8>>>) {

@@ -20,7 +20,7 @@ use lightcone_model::page::platform::{
     Callback, CanvasId, DeckFile, DecodedFiles, FigureFile, Guard, HistoryEntryId, Listener,
     Platform, PngImage, Region, StoppedLoad, Worker,
 };
-use lightcone_model::persistence::storage::Storage;
+use lightcone_model::persistence::storage::{Storage, StorageHost};
 use lightcone_model::session::Session;
 use lightcone_scenario::Labs;
 use lightcone_split::split_point;
@@ -141,6 +141,16 @@ fn download_scenes_as_pdf(
     platform::download_pdf(pages, theme, title, file, on_error);
 }
 
+impl StorageHost for Browser {
+    fn storage(&self) -> &dyn Storage {
+        &WebStorage
+    }
+
+    fn unix_time_ms(&self) -> u64 {
+        js_sys::Date::now() as u64
+    }
+}
+
 impl Platform for Browser {
     fn labs(&self) -> Labs {
         BUILT_IN
@@ -161,10 +171,6 @@ impl Platform for Browser {
 
     fn now_ms(&self) -> f64 {
         platform::now_ms()
-    }
-
-    fn unix_time_ms(&self) -> u64 {
-        js_sys::Date::now() as u64
     }
 
     fn current_url(&self) -> String {
@@ -357,10 +363,6 @@ impl Platform for Browser {
         for animation in &self.system_animations {
             animation.on_animation_frame(session);
         }
-    }
-
-    fn storage(&self) -> &dyn Storage {
-        &WebStorage
     }
 
     fn fetch(&self, path: &str, on_done: Callback<Option<Vec<u8>>>) {
