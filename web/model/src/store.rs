@@ -8,6 +8,8 @@ use std::rc::Rc;
 pub struct Store<T = Session> {
     inner: RefCell<T>,
     version: Cell<u64>,
+    /// The version after the last change that was not a frame of playback.
+    version_without_playback: Cell<u64>,
     on_change: Box<dyn Fn(&T)>,
 }
 
@@ -18,6 +20,7 @@ impl<T: 'static> Store<T> {
         Rc::new(Store {
             inner: RefCell::new(inner),
             version: Cell::new(0),
+            version_without_playback: Cell::new(0),
             on_change: Box::new(on_change),
         })
     }
@@ -29,6 +32,12 @@ impl<T: 'static> Store<T> {
     /// Runs `change`, increments the version and calls `on_change`, even if nothing has changed.
     /// No result of [`Store::read`] may be alive during the call.
     pub fn change<R>(&self, change: impl FnOnce(&mut T) -> R) -> R {
+        self.version_without_playback.set(self.version.get() + 1);
+        self.change_by_playback(change)
+    }
+
+    /// Like [`Store::change`], for a frame of playback.
+    pub(crate) fn change_by_playback<R>(&self, change: impl FnOnce(&mut T) -> R) -> R {
         let mut inner = self.inner.borrow_mut();
         let result = change(&mut inner);
         // `on_change` reads the state, so the mutable borrow must end first.
@@ -39,11 +48,26 @@ impl<T: 'static> Store<T> {
         result
     }
 
+    /// Makes all components render again, although the state is unchanged.
+    pub(crate) fn mark_changed(&self) {
+        self.version.set(self.version.get() + 1);
+        self.version_without_playback.set(self.version.get());
+    }
+
     /// A handle with the current version, for use as a property.
     pub fn model(self: &Rc<Self>) -> Model<T> {
         Model {
             store: Rc::clone(self),
             version: self.version.get(),
+        }
+    }
+
+    /// For a component that shows nothing that changes while a run plays, such as the cursor or the
+    /// records of a live run.
+    pub fn model_without_playback(self: &Rc<Self>) -> Model<T> {
+        Model {
+            store: Rc::clone(self),
+            version: self.version_without_playback.get(),
         }
     }
 }
@@ -60,6 +84,7 @@ impl<T: Default> Default for Store<T> {
         Store {
             inner: RefCell::default(),
             version: Cell::new(0),
+            version_without_playback: Cell::new(0),
             on_change: Box::new(|_| {}),
         }
     }

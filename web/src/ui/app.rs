@@ -23,8 +23,9 @@ use lightcone_model::features::program::shows_editor;
 use lightcone_model::features::script::{self, ScriptView};
 use lightcone_model::page::command::Command;
 use lightcone_model::page::screen::{ScreenCommand, Section};
-use lightcone_model::page::{Message, Page};
+use lightcone_model::page::{Message, Page, RunIdentity};
 use lightcone_split::split_point;
+use std::cell::RefCell;
 use std::mem::ManuallyDrop;
 use std::rc::Rc;
 use web_sys::DragEvent;
@@ -34,6 +35,8 @@ pub(crate) struct App {
     /// It lives as long as the tab. Its destructor would put every tool's into the first download.
     page: ManuallyDrop<Page>,
     browser: Rc<Browser>,
+    /// The controls' callback, with the run that it is for.
+    on_command: RefCell<Option<(RunIdentity, Callback<Command>)>>,
 }
 
 impl Component for App {
@@ -47,6 +50,7 @@ impl Component for App {
         let app = App {
             page: ManuallyDrop::new(Page::open(browser.clone())),
             browser,
+            on_command: RefCell::default(),
         };
         listeners::install(&app, ctx.link());
         app
@@ -67,10 +71,7 @@ impl Component for App {
 
     fn view(&self, ctx: &Context<Self>) -> Html {
         let page = &self.page;
-        let shown = page.run_identity();
-        let on_command = ctx
-            .link()
-            .callback(move |command| Message::FromControl(command, shown.clone()));
+        let on_command = self.on_command(ctx);
 
         if page.experiment.is_open {
             return self.experiment_view(&on_command);
@@ -119,7 +120,7 @@ impl Component for App {
                         { presentation::header(page, &on_command) }
                     } else {
                         <Header
-                            model={model.clone()}
+                            model={page.store.model_without_playback()}
                             theme={page.theme}
                             guide_open={page.guide.player.is_some()}
                             code_open={shows_editor(page)}
@@ -161,6 +162,20 @@ fn script_panel(model: &Model, view: ScriptView, on_command: &Callback<Command>)
 }
 
 impl App {
+    /// Yew skips a component only if its properties are equal, so the callback lasts as long as
+    /// its run.
+    fn on_command(&self, ctx: &Context<Self>) -> Callback<Command> {
+        let shown = self.page.run_identity();
+        let mut kept = self.on_command.borrow_mut();
+        kept.take_if(|(identity, _)| *identity != shown);
+        let (_, callback) = kept.get_or_insert_with(|| {
+            let identity = shown.clone();
+            let to_message = move |command| Message::FromControl(command, shown.clone());
+            (identity, ctx.link().callback(to_message))
+        });
+        callback.clone()
+    }
+
     fn experiment_view(&self, on_command: &Callback<Command>) -> Html {
         let page = &self.page;
         html! {
@@ -177,6 +192,7 @@ impl App {
         }
     }
 
+    #[split_point("start", App)]
     fn start_view(&self, on_command: &Callback<Command>) -> Html {
         let page = &self.page;
         html! {

@@ -123,7 +123,7 @@ impl Page {
 
     fn advance_playback(&mut self, seconds: f64) {
         let before = self.store.read().document.scenario_cache_key();
-        self.store.change(|s| s.tick(seconds));
+        self.store.change_by_playback(|s| s.tick(seconds));
         // A generated request has to be saved like one of the user's.
         if self.store.read().document.scenario_cache_key() != before {
             // But those of a live link do not make it the user's work.

@@ -106,8 +106,7 @@ impl Page {
             if matches!(part, Part::DETAILS | Part::Interpreter | Part::All) {
                 self.download_remaining_parts();
             }
-            // Deferred components can appear now.
-            self.store.change(|_| ());
+
             return;
         }
         let waiting = self

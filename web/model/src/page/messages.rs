@@ -96,6 +96,11 @@ impl Message {
 impl Page {
     /// Returns whether the panels must render again.
     pub fn update(&mut self, message: Message) -> bool {
+        // Components render only for a new version of the session. Some also show state that is
+        // kept outside it, such as which parts have arrived, and any message may change that.
+        if !matches!(message, Message::Frame(_) | Message::HiddenTabTick) {
+            self.store.mark_changed();
+        }
         let Some(message) = self.hold_back_until_downloaded(message) else {
             return true;
         };
@@ -109,6 +114,10 @@ impl Page {
             Message::Frame(ms) => {
                 let records = self.store.read().document.record_ids_cache_key();
                 let is_render_due = self.on_animation_frame(ms) | self.canvases.take_resized();
+                // Without playback, only the scene has changed, which the overlays follow.
+                if is_render_due && !self.store.read().player.playback.is_playing() {
+                    self.store.mark_changed();
+                }
                 if let Some(is_due) = self.throttle.take_deferred_render() {
                     self.platform.request_frame();
                     return is_due;

@@ -32,10 +32,6 @@ impl Page {
             self.diagram_only = false;
         }
 
-        // Give the session a new version although it is unchanged. Panels render only for a new
-        // version, and some of them show state that is kept outside the session.
-        self.store.change(|_| ());
-
         if moves_cursor {
             self.guide.clear_animation_goal();
         }

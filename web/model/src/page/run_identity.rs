@@ -22,6 +22,21 @@ pub struct RunIdentity {
     records: RecordIdsCacheKey,
 }
 
+impl PartialEq for RunIdentity {
+    // An equal scenario that was opened again is another run.
+    fn eq(&self, other: &Self) -> bool {
+        self.is_same_run(other)
+            && self.processes == other.processes
+            && self.records == other.records
+    }
+}
+
+impl RunIdentity {
+    fn is_same_run(&self, other: &RunIdentity) -> bool {
+        Rc::ptr_eq(&self.origin, &other.origin) && self.lab == other.lab
+    }
+}
+
 impl Page {
     pub fn run_identity(&self) -> RunIdentity {
         let s = self.store.read();
@@ -36,7 +51,7 @@ impl Page {
     /// Whether a command still means what it did in the run that was `shown`.
     pub(super) fn still_applies(&self, command: &Command, shown: &RunIdentity) -> bool {
         let current = self.run_identity();
-        let is_same_run = Rc::ptr_eq(&current.origin, &shown.origin) && current.lab == shown.lab;
+        let is_same_run = current.is_same_run(shown);
         match command.policy().subject {
             Subject::Page => true,
             Subject::Run => is_same_run,

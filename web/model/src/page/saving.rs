@@ -216,7 +216,7 @@ impl Page {
             self.notices.dismiss();
         }
         // A task says whether its solution is saved. An empty change makes it render again.
-        self.store.change(|_| ());
+        self.store.mark_changed();
         true
     }
 

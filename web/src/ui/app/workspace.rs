@@ -119,7 +119,7 @@ impl App {
                     data-magnification={magnification.attribute()}
                     style={magnification.style()}
                 >
-                    { deferred!(<DrawingBar model={model.clone()} {on_command} />) }
+                    { deferred!(<DrawingBar model={page.store.model_without_playback()} {on_command} />) }
                     { deferred!(<CutBar model={model.clone()} {on_command} />) }
                     <Diagram
                         model={model.clone()}
@@ -273,6 +273,10 @@ impl App {
             let frame = SectionFrame {
                 is_highlighted,
                 ..self.section_frame(section, on_command)
+            };
+            let model = match section {
+                Section::Settings => self.page.store.model_without_playback(),
+                _ => model.clone(),
             };
             section_view(section, model, frame)
         };
@@ -493,11 +497,8 @@ fn set_classes(flags: &[(&'static str, bool)]) -> Classes {
         .collect()
 }
 
-fn section_view(section: Section, model: &Model, frame: SectionFrame) -> Html {
-    let props = SectionProps {
-        model: model.clone(),
-        frame,
-    };
+fn section_view(section: Section, model: Model, frame: SectionFrame) -> Html {
+    let props = SectionProps { model, frame };
     match section {
         Section::Settings => deferred!(<SettingsSection ..props />),
         Section::Steps => html! {

@@ -54,5 +54,5 @@ pub(crate) fn on_tests_finished(page: &mut Page, program: Program, report: &Test
 
 /// The guide's panel renders only when the session has a new version.
 fn render_guide_again(page: &Page) {
-    page.store.change(|_| ());
+    page.store.mark_changed();
 }
