@@ -1,6 +1,7 @@
 //! Arrows, and one label for each kind of message in a round.
 
 use super::bands::BAND_COST;
+use super::label_placer::Search;
 use super::{FAINT_ALPHA, Font, LABEL_FONT, LINK_DASH, Painter, SMALL_FONT, Size};
 use crate::geometry::{centre, distance};
 use crate::marks::{arrowhead, cross, point_before_end};
@@ -331,11 +332,11 @@ impl Painter {
         let labels = Vec::from_iter(labels.map(|line| (line.kind, &line.wordings[..])));
         let choose = |painter: &Painter, position: usize, text| {
             let number = wanted[position];
-            painter.choose_label(lines, &rounds[number], number, text)
+            painter.choose_label(lines, &rounds[number], number, text, Search::Cheapest)
         };
         let fits = |position: usize, text: &str| {
             let number = wanted[position];
-            self.choose_label(lines, &rounds[number], number, text)
+            self.choose_label(lines, &rounds[number], number, text, Search::Any)
                 .is_some()
         };
         let texts = if self.has_fixed_wordings {
@@ -367,7 +368,7 @@ impl Painter {
         self.scene.named.0 += understood.count() as u32;
     }
 
-    /// The cheapest place for the label of the round at position `number`. `None` if
+    /// A place for the label of the round at position `number`. `None` if
     /// every place is too crowded.
     fn choose_label<'a>(
         &self,
@@ -375,6 +376,7 @@ impl Painter {
         round: &Round,
         number: usize,
         text: &'a str,
+        search: Search,
     ) -> Option<LabelChoice<'a>> {
         let first = &lines[round.arrows[0]];
         let style = label_style(first);
@@ -423,6 +425,9 @@ impl Painter {
                         text,
                         line,
                     });
+                    if search == Search::Any {
+                        return best;
+                    }
                 }
             }
         }

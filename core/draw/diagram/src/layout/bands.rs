@@ -1,5 +1,6 @@
 //! Lanes, and the bands that name a process's state.
 
+use super::label_placer::Search;
 use super::{BAND_FONT, FORBIDDEN, Font, MARK_SPACING, Painter, SMALL_FONT, Size};
 use crate::marks::rounded_rect;
 use crate::scene::{Rect, Shape};
@@ -172,7 +173,7 @@ impl Painter {
             let span = &spans[position];
             // A band that is cut off at an edge may be much longer, so it has no say.
             let is_cut_off = span.from <= self.plot.x && span.to < self.plot.x + WIDE_PX;
-            is_cut_off || self.place_in_band(span, text).is_some()
+            is_cut_off || self.place_in_band(span, text, Search::Any).is_some()
         };
         // A box has no word beside it.
         let spared_percent = |state: &Option<_>| {
@@ -296,7 +297,7 @@ impl Painter {
 
     /// Writes a word into a band. Returns whether it had room.
     fn write_in_band(&mut self, span: &BandSpan, text: &str) -> bool {
-        let Some(rect) = self.place_in_band(span, text) else {
+        let Some(rect) = self.place_in_band(span, text, Search::Cheapest) else {
             return false;
         };
         let band = self.band_rect(span);
@@ -330,7 +331,7 @@ impl Painter {
     }
 
     /// The best place for a word in the visible part of a band, clear of its marks and of all arrows.
-    fn place_in_band(&self, span: &BandSpan, text: &str) -> Option<Rect> {
+    fn place_in_band(&self, span: &BandSpan, text: &str, search: Search) -> Option<Rect> {
         let band = self.band_rect(span);
         if band.h < SMALL_FONT + 1.0 || text.is_empty() {
             return None;
@@ -374,9 +375,11 @@ impl Painter {
             let mut uncovered = xs.map(place_at).filter(|(rect, _)| {
                 self.placer.cover(rect) <= LANE_COST && self.placer.is_off_arrows(rect)
             });
-            self.placer
-                .cheapest(&mut uncovered, FORBIDDEN)
-                .map(|(rect, _)| rect)
+            let place = match search {
+                Search::Any => uncovered.next(),
+                Search::Cheapest => self.placer.cheapest(&mut uncovered, FORBIDDEN),
+            };
+            place.map(|(rect, _)| rect)
         };
 
         // This runs in every frame, and the preferred place is usually free, so try it alone first.

@@ -18,6 +18,13 @@ pub const FORBIDDEN: f32 = 1e6;
 /// The round of a line that is no arrow, and that a label may cover at a cost.
 pub(crate) const NO_ROUND: usize = usize::MAX;
 
+/// Which place a search returns. The choice of a wording only asks whether there is one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Search {
+    Any,
+    Cheapest,
+}
+
 /// The width and height of a label, in pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) struct Size {
@@ -108,6 +115,7 @@ impl LabelPlacer {
                 .segments
                 .iter()
                 .step_by(stride)
+                .filter(|line| shares_heights(line, rect))
                 .filter(is_first);
             total += lines
                 .filter(|line| Some(line.round) != except && crosses(line, rect))
@@ -196,6 +204,13 @@ impl LabelPlacer {
         self.reserve(rect.padded(MARGIN_PX, 0.0));
         Some(rect)
     }
+}
+
+/// A column spans all lanes, so this quick test rules out most of its lines.
+fn shares_heights(line: &Segment, rect: &Rect) -> bool {
+    let is_above = line.from.1 < rect.y && line.to.1 < rect.y;
+    let is_below = line.from.1 > rect.bottom() && line.to.1 > rect.bottom();
+    !is_above && !is_below
 }
 
 /// Whether a line passes through a rectangle.
