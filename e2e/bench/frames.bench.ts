@@ -1,12 +1,14 @@
 // Main-thread CPU time per frame while a run plays. With LIGHTCONE_RAFTSCOPE naming a checkout of
 // github.com/ongardie/raftscope (with its submodules), each figure is also given as a ratio to that page's.
-import type { Page } from '@playwright/test';
-import { test } from '../fixtures.ts';
+import type { Browser, Page } from '@playwright/test';
+import { expect, test } from '../fixtures.ts';
 import { shownMs, start } from '../helpers.ts';
 import { button, choose, showView } from '../screen.ts';
 import { serve } from '../site.ts';
 
 const SECONDS = 5;
+const TURNS = 6;
+const FULL_DIAGRAM_MS = 1500;
 const PARTS = ['Task', 'Script', 'RecalcStyle', 'Layout'];
 
 /** Milliseconds per frame for each of `PARTS`. The first is the total, which includes painting. */
@@ -68,6 +70,38 @@ async function measureLive(page: Page, when: string, reference?: number): Promis
   return frame;
 }
 
+/** Milliseconds per frame of the RaftScope in a folder. */
+async function measureRaftScope(browser: Browser, folder: string): Promise<number> {
+  const [site, page] = [await serve(folder), await browser.newPage()];
+  await page.goto(site.url);
+  const [total] = await measure(page);
+  await page.close();
+  await site.close();
+  return total!;
+}
+
+/** A live run with generated requests. It takes turns with RaftScope, because a machine's speed drifts. */
+async function benchmarkRequests(page: Page, scope?: () => Promise<number>): Promise<void> {
+  await start(page, '#lab=raft-lock&scenario=intro-clients&live=requests');
+  // The diagram has to be full, so that it scrolls.
+  await choose(page, /^Speed/, '10×');
+  await expect.poll(() => shownMs(page)).toBeGreaterThan(FULL_DIAGRAM_MS);
+  await choose(page, /^Speed/, '1×');
+  for (const picture of ['the diagram', 'System']) {
+    if (picture === 'System') await button(page, 'System').click();
+    let [ours, theirs] = [0, 0];
+    for (let turn = 0; turn < TURNS; turn++) {
+      ours += (await measure(page))[0]! / TURNS;
+      await button(page, 'Pause').first().click();
+      theirs += ((await scope?.()) ?? 0) / TURNS;
+      await button(page, 'Keep running').click();
+    }
+    const ratio = scope ? `, ${(ours / theirs).toFixed(2)} times RaftScope (aim: 0.5)` : '';
+    console.log(`live with requests and ${picture}: ${ours.toFixed(1)} ms per frame${ratio}`);
+  }
+  await button(page, 'System').click();
+}
+
 async function benchmarkLive(page: Page, reference?: number): Promise<void> {
   await page.goto('about:blank');
   await start(page, '#lab=raft-lock&scenario=intro-clients');
@@ -88,16 +122,11 @@ async function benchmarkLive(page: Page, reference?: number): Promise<void> {
 
 test('time per frame', async ({ page, browser }) => {
   test.setTimeout(900_000);
-  let reference: number | undefined;
   const folder = process.env['LIGHTCONE_RAFTSCOPE'];
-  if (folder) {
-    const [site, other] = [await serve(folder), await browser.newPage()];
-    await other.goto(site.url);
-    reference = (await measure(other))[0]!;
-    console.log(`RaftScope: ${reference.toFixed(1)} ms per frame (aim for a live run: 0.5 times that)`);
-    await other.close();
-    await site.close();
-  }
+  const scope = folder ? () => measureRaftScope(browser, folder) : undefined;
+  const reference = await scope?.();
+  if (reference) console.log(`RaftScope: ${reference.toFixed(1)} ms per frame (aim for a live run: 0.5 times that)`);
+  await benchmarkRequests(page, scope);
   await benchmarkLive(page, reference);
   for (const link of ['raft-lock', 'raft-lock&scenario=load', 'zk-lock']) {
     await page.goto('about:blank');

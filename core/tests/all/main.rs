@@ -15,6 +15,7 @@ mod common;
 mod consistent_hashing;
 mod console;
 mod cut;
+mod damage;
 mod debugger;
 mod exercise;
 mod explanations;

@@ -3,6 +3,7 @@
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
 use lightcone_diagram::svg::format_number;
 use lightcone_diagram::theme::{ColourRole, Theme};
+use lightcone_diagram::{Repaint, Scroll};
 use web_sys::CanvasRenderingContext2d;
 
 /// Must be the font whose glyph widths core uses.
@@ -34,31 +35,66 @@ pub(crate) fn paint(ctx: &CanvasRenderingContext2d, scene: &Scene, theme: Theme,
     paint_items(ctx, scene, scene.items.iter(), theme, scale);
 }
 
-/// Paints an area, and leaves the rest of the canvas as it is.
-pub(crate) fn paint_area(
+/// Turns a canvas that shows `earlier` into `scene`, and leaves what they share as it is.
+pub(crate) fn repaint(
     ctx: &CanvasRenderingContext2d,
+    earlier: &Scene,
     scene: &Scene,
-    area: Rect,
     theme: Theme,
     scale: f64,
 ) {
-    // Round outwards to whole device pixels, or the edges would blend with the old picture.
-    let [left, top] = [area.x, area.y].map(|px| (f64::from(px) * scale).floor());
-    let [right, bottom] =
-        [area.x + area.w, area.y + area.h].map(|px| (f64::from(px) * scale).ceil());
-
+    let Repaint { scroll, areas, .. } = Repaint::between(earlier, scene, scale as f32);
+    if areas.is_empty() {
+        return;
+    }
     ctx.save();
     let _ = ctx.reset_transform();
+    if let Some(scroll) = scroll {
+        move_pixels(ctx, scroll, scale);
+    }
+
+    // Round outwards to whole device pixels, or the edges would blend with the old picture.
     ctx.begin_path();
-    ctx.rect(left, top, right - left, bottom - top);
+    for area in &areas {
+        let left = (f64::from(area.x) * scale).floor();
+        let [right, bottom] = [area.x + area.w, area.h].map(|px| (f64::from(px) * scale).ceil());
+        ctx.rect(left, 0.0, right - left, bottom);
+    }
     ctx.clip();
 
-    let items = scene
-        .items
-        .iter()
-        .filter(|item| item.shape.painted_bounds().overlaps(&area));
-    paint_items(ctx, scene, items, theme, scale);
+    let is_in_areas = |item: &&SceneItem| {
+        let bounds = item.shape.painted_bounds();
+        areas.iter().any(|area| area.overlaps(&bounds))
+    };
+    paint_items(
+        ctx,
+        scene,
+        scene.items.iter().filter(is_in_areas),
+        theme,
+        scale,
+    );
     ctx.restore();
+}
+
+fn move_pixels(ctx: &CanvasRenderingContext2d, scroll: Scroll, scale: f64) {
+    let Some(canvas) = ctx.canvas() else { return };
+    let [left, right, distance] =
+        [scroll.left, scroll.right, scroll.distance_px].map(|px| (f64::from(px) * scale).round());
+    let from = left.max(left - distance);
+    let width = right - left - distance.abs();
+    let height = f64::from(canvas.height());
+    ctx.set_global_alpha(1.0);
+    let _ = ctx.draw_image_with_html_canvas_element_and_sw_and_sh_and_dx_and_dy_and_dw_and_dh(
+        &canvas,
+        from,
+        0.0,
+        width,
+        height,
+        from + distance,
+        0.0,
+        width,
+        height,
+    );
 }
 
 fn paint_items<'a>(

@@ -46,6 +46,7 @@ pub use axis::{Axis, LOGICAL_STEP};
 pub use caption::{Caption, FigureText, OmittedTexts, PartText};
 pub use compat::moments::KeyMoment;
 pub use compat::{automatic_steps, fit_highlights, step_at, tear_edges};
+pub use damage::{Repaint, Scroll};
 pub use defects::Defects;
 pub use figure::RunFigure;
 pub use folding::round_trip_of;

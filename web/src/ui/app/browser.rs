@@ -351,9 +351,7 @@ impl Platform for Browser {
         }
 
         if is_same_target && let Some(previous) = previous {
-            if let Some(area) = scene.damage_since(previous) {
-                platform::paint_area(&surface.context, scene, area, theme, scale);
-            }
+            platform::repaint(&surface.context, previous, scene, theme, scale);
         } else {
             platform::paint(&surface.context, scene, theme, scale);
         }
