@@ -11,7 +11,14 @@ use std::{fs, io};
 pub(crate) const BYTES_MAX: u64 = 1_445_000;
 
 /// The parts that no link to a built-in lab waits for.
-const OTHER_PARTS: [&str; 5] = ["details", "program", "script", "teaching", split::LAST_PART];
+const OTHER_PARTS: [&str; 6] = [
+    "details",
+    "program",
+    "script",
+    "start",
+    "teaching",
+    split::LAST_PART,
+];
 
 pub(crate) fn check(site: &Path, bytes_max: u64) -> Result<(), String> {
     let index = site.join("index.html");

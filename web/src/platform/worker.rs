@@ -221,6 +221,12 @@ pub(crate) fn report_failure_if_worker(message: &str) -> bool {
     let Some(scope) = worker_scope() else {
         return false;
     };
-    let _ = scope.post_message(&WorkerMessage::Error(message.to_string()).to_json().into());
+    let _ = scope.post_message(&failure_json(message).into());
     true
+}
+
+/// A worker has all parts. The page would otherwise download the format of every answer at first.
+#[split_point("tools")]
+fn failure_json(message: &str) -> String {
+    WorkerMessage::Error(message.to_string()).to_json()
 }

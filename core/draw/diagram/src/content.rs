@@ -26,6 +26,7 @@ use crate::overview::OverviewPlan;
 use crate::words::Words;
 use crate::{DiagramIndex, DiagramView, LINK_LAYER};
 use lightcone_base::format::shorten;
+use lightcone_base::sort::{set_of, sort_by_key};
 use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
@@ -233,7 +234,7 @@ impl<'a> Content<'a> {
 
     /// The messages of the drawn sends that have no end yet.
     pub(crate) fn unreceived_messages(&self) -> Vec<UnreceivedMessage<'a>> {
-        let drawn = BTreeSet::from_iter(self.arrows.iter().map(|drawn| drawn.arrow.message));
+        let drawn = set_of(self.arrows.iter().map(|drawn| drawn.arrow.message));
         let marked = self
             .marks
             .iter()
@@ -526,7 +527,7 @@ impl Content<'_> {
         let bar = self.plan?.bars.get(&id)?;
         let track = |&(node, subject)| Some(self.lanes.track_of(self.lanes.open(node)?, subject));
         let mut lanes = Vec::from_iter(bar.members.iter().filter_map(track));
-        lanes.sort_unstable();
+        sort_by_key(&mut lanes, |&lane| lane);
         lanes.dedup();
         (lanes.len() > 1).then_some(MarkBar {
             lanes,

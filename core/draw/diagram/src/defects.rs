@@ -7,6 +7,7 @@ use crate::geometry::{centre, distance};
 use crate::layout::footprint::{Footprint, FootprintIndex};
 use crate::scene::{ArrowHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
 use crate::theme::ColourRole;
+use lightcone_base::sort::set_of;
 use lightcone_trace::RecordId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -61,11 +62,11 @@ impl Defects {
 /// The marks that a foreign arrow touches.
 pub(crate) fn touched_marks(scene: &Scene) -> BTreeSet<RecordId> {
     let touches = Inspector::new(scene).touches().into_iter();
-    touches.map(|(_, mark)| mark).collect()
+    set_of(touches.map(|(_, mark)| mark))
 }
 
 fn count_missing(scene: &Scene, told: &[RecordId]) -> usize {
-    let mut drawn = BTreeSet::from_iter(scene.events.iter().map(|event| event.id));
+    let mut drawn = set_of(scene.events.iter().map(|event| event.id));
     for arrow in &scene.arrows {
         drawn.insert(arrow.origin);
         drawn.extend(arrow.end);

@@ -2,6 +2,7 @@
 //! that wait.
 
 use crate::user_text::{ShortTexts, abbreviate};
+use lightcone_base::sort::{set_of, sort_by_key};
 use lightcone_protocol::SummaryHint;
 use lightcone_trace::NodeId;
 use lightcone_trace::hints::{BandHint, Hint, Hue};
@@ -155,7 +156,7 @@ impl HeldBack {
         let mut names = without_values(names);
         let cause = cause.and_then(|_| names.pop());
         // Any other order would suggest that of the queue.
-        names.sort_unstable();
+        sort_by_key(&mut names, |&name| name);
         let sentence = match names.split_last()? {
             (only, []) => format!("{only} waits"),
             (last, others) => format!("{} and {last} wait", others.join(", ")),
@@ -177,7 +178,7 @@ fn without_values(names: Vec<&str>) -> Vec<&str> {
             .iter()
             .filter_map(|name| Some(name.split_once('=')?.0)),
     );
-    if BTreeSet::from_iter(&keys).len() == names.len() {
+    if set_of(&keys).len() == names.len() {
         keys
     } else {
         names

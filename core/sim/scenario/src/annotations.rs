@@ -8,6 +8,7 @@
 use crate::steps::read_nonempty_line;
 use crate::{Replacements, Scenario, Step, planned_action_json};
 use lightcone_base::json::{InputError, JsonObject, JsonValue, ObjectReader, millis_text, quote};
+use lightcone_base::sort::map_of;
 use lightcone_spec::{TIME_US_MAX, read_node};
 use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
@@ -79,9 +80,8 @@ impl Scenario {
 
     /// The user's names for some processes, by their ids such as `P1`.
     pub fn user_names(&self) -> BTreeMap<String, String> {
-        self.annotation_pairs(NAMES)
-            .map(|(id, name)| (id.into(), name.into()))
-            .collect()
+        let pairs = self.annotation_pairs(NAMES);
+        map_of(pairs.map(|(id, name)| (id.into(), name.into())))
     }
 
     /// The names must pass [`check_name`], and keep the processes apart.
@@ -116,9 +116,7 @@ impl Scenario {
             let node = ids.iter().position(|known| known == id)? as NodeId;
             Some(((node, number.parse().ok()?), name.into()))
         };
-        self.annotation_pairs(EVENT_NAMES)
-            .filter_map(entry)
-            .collect()
+        map_of(self.annotation_pairs(EVENT_NAMES).filter_map(entry))
     }
 
     /// The names must pass [`check_name`].
@@ -132,9 +130,8 @@ impl Scenario {
 
     /// The sentences that replace automatic ones, by the times of their actions in µs.
     pub fn sentences(&self) -> BTreeMap<u64, String> {
-        self.annotation_pairs(SENTENCES)
-            .filter_map(|(us, text)| Some((us.parse().ok()?, text.into())))
-            .collect()
+        let pairs = self.annotation_pairs(SENTENCES);
+        map_of(pairs.filter_map(|(us, text)| Some((us.parse().ok()?, text.into()))))
     }
 
     pub fn set_sentences(&mut self, sentences: BTreeMap<u64, String>) {

@@ -28,6 +28,8 @@ impl Part {
     const SCRIPT: Part = Part::Named("script");
     /// What a click on the lab screen opens, such as a section's long form.
     pub const DETAILS: Part = Part::Named("details");
+    /// The start screen, which a link to a run never shows.
+    const START: Part = Part::Named("start");
     /// Guides, exercises and presentations.
     pub(crate) const TEACHING: Part = Part::Named("teaching");
     /// Runs and shows a program, but does not edit it.
@@ -77,7 +79,10 @@ pub(crate) fn for_address(platform: &dyn Platform) -> Vec<Part> {
     let fragment = platform.url_fragment();
     let link = Link::parse(platform.labs(), &fragment);
     let mut parts = if fragment.is_empty() {
-        vec![Part::Named(platform.labs().native[0].summary().id)]
+        vec![
+            Part::Named(platform.labs().native[0].summary().id),
+            Part::START,
+        ]
     } else if link.has_program(platform.labs()) {
         vec![Part::All, Part::Interpreter]
     } else if opens_tools(platform, &link) {

@@ -8,14 +8,13 @@ pub use subjects::Subjects;
 use super::{Session, action_label};
 use lightcone_base::format::identifier_to_words;
 use lightcone_base::json::{JsonObject, Payload, quote};
-use lightcone_base::sort::sort_by_key;
+use lightcone_base::sort::{set_of, sort_by_key};
 use lightcone_engine::Run;
 use lightcone_protocol::LaneRequest;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{Operation, Param, ParamType, Value};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, MessageChange, MessageSelector, NodeId, RequestAction};
-use std::collections::BTreeSet;
 use subjects::{subject_param, used_subjects};
 
 /// An arrow that the user has drawn from one lane to another.
@@ -306,9 +305,8 @@ fn unused_payload(scenario: &Scenario, param: &Param, default: &str) -> Option<S
         return None;
     }
 
-    let used: BTreeSet<String> = latest_first(scenario)
-        .filter_map(|request| payload_text(request, param.name))
-        .collect();
+    let used =
+        set_of(latest_first(scenario).filter_map(|request| payload_text(request, param.name)));
     let stem = default.trim_end_matches(|c: char| c.is_ascii_digit());
     let numbered = (2..used.len() + 3).map(|number| format!("{stem}{number}"));
     std::iter::once(default.to_string())

@@ -3,9 +3,9 @@
 use super::{Content, Transmission};
 use crate::LINK_LAYER;
 use crate::index::{Arrow, arrow_ending_at};
+use lightcone_base::sort::set_of;
 use lightcone_trace::hints::{Hue, MessageHint};
 use lightcone_trace::{NONE, NodeId, RecordId};
-use std::collections::BTreeSet;
 use std::rc::Rc;
 
 impl Content<'_> {
@@ -30,7 +30,7 @@ impl Content<'_> {
             .iter()
             .copied()
             .take_while(|id| *id < self.trace.len());
-        let mut others = BTreeSet::from_iter(self.additions.iter().copied());
+        let mut others = set_of(self.additions.iter().copied());
         if let Some(tail_us) = self.tail_start_us() {
             others.extend(self.trace.first_at(tail_us)..self.trace.len());
         }

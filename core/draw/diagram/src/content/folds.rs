@@ -4,6 +4,7 @@ use super::Content;
 use crate::folding::Unfolded;
 use crate::{DiagramIndex, DiagramView};
 use lightcone_base::format::pluralize;
+use lightcone_base::sort::map_of;
 use lightcone_trace::{MessageId, RecordId, RecordKind, Trace};
 use std::collections::BTreeMap;
 
@@ -55,9 +56,7 @@ impl Content<'_> {
     pub(crate) fn folded_messages(&self) -> BTreeMap<MessageId, &'static str> {
         let records = self.records.clone().map(|id| self.trace.record(id));
         let sent = records.flat_map(|record| record.sent_messages());
-        let mut folded = BTreeMap::new();
-        folded.extend(sent.filter_map(|id| Some((id, self.fold_of(id)?))));
-        folded
+        map_of(sent.filter_map(|id| Some((id, self.fold_of(id)?))))
     }
 
     /// The chips that count folded retries, each by the send of the first of them.

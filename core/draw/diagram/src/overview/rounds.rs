@@ -9,6 +9,7 @@ use super::{Bar, StepDetail};
 use crate::causes::{send_of, trigger_of};
 use crate::index::SubjectId;
 use crate::message_kinds::label_wordings;
+use lightcone_base::sort::{set_of, sort_by_key};
 use lightcone_engine::story::handler_of;
 use lightcone_protocol::episodes::{Episode, EpisodeId};
 use lightcone_trace::hints::Hue;
@@ -169,7 +170,7 @@ impl<'a> Selection<'a> {
     /// The record at which a round's bar stands. `None` if no place is true, or a bar is not worth
     /// it.
     fn place_of_bar(&self, round: &Round, effects: &Effects) -> Option<RecordId> {
-        let receives = BTreeSet::from_iter(round.receives.iter().copied());
+        let receives = set_of(round.receives.iter().copied());
         let is_preliminary = receives.iter().all(|&id| self.is_preliminary(id));
         let detail = if is_preliminary {
             None
@@ -290,8 +291,12 @@ impl<'a> Selection<'a> {
         let members = members
             .into_iter()
             .map(|(node, subject)| (node, subject.or(common)));
-        let mut members = Vec::from_iter(BTreeSet::from_iter(members));
-        members.sort_by_key(|(node, _)| *node != self.trace.message(main).from);
+        let mut members = Vec::from_iter(members);
+        let sender = self.trace.message(main).from;
+        sort_by_key(&mut members, |&(node, subject)| {
+            (node != sender, node, subject)
+        });
+        members.dedup();
         members
     }
 

@@ -4,11 +4,11 @@
 use crate::DiagramIndex;
 use crate::folding::Unfolded;
 use lightcone_base::format::capitalised;
+use lightcone_base::sort::set_of;
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, StoryStep};
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind, count_in_words, join_with_and};
 use lightcone_trace::{NodeId, RecordId, RecordKind};
-use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// Fewer arrows take no more room than a column with a name.
@@ -90,7 +90,7 @@ fn count_arrows(
 
 /// Counts the most frequent kinds of episode, in the order in which they begin.
 fn heading(story: &Story, steps: &[StoryStep]) -> String {
-    let episodes = BTreeSet::from_iter(steps.iter().flat_map(|step| step.episodes.iter().copied()));
+    let episodes = set_of(steps.iter().flat_map(|step| step.episodes.iter().copied()));
     let mut counts: Vec<(&EpisodeKind, usize)> = Vec::new();
     for kind in episodes.into_iter().map(|id| story.log.episode(id).kind) {
         match counts.iter_mut().find(|(known, _)| *known == kind) {

@@ -7,6 +7,7 @@ use super::items::LabelNeed;
 use super::{AxisScale, Spacing};
 use crate::defects::{Defects, touched_marks};
 use crate::scene::Scene;
+use lightcone_base::sort::sort_by_key;
 
 /// Each round costs a layout.
 const ROUNDS_MAX: usize = 4;
@@ -100,7 +101,7 @@ impl Spacing {
                 pushed.extend(next.map(|(next, _)| next));
             }
         }
-        pushed.sort_unstable();
+        sort_by_key(&mut pushed, |&position| position);
         pushed.dedup();
         for &next in &pushed {
             self.items[next].push += CHIP_PUSH;

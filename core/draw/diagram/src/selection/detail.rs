@@ -8,6 +8,7 @@ use crate::overview::untold::{Stretch, untold_stretches};
 use crate::overview::{Compression, OverviewPlan, PlanRequest, StepDetail};
 use crate::scale::LabelRoom;
 use crate::{DiagramIndex, DiagramView, Mode};
+use lightcone_base::sort::set_of;
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_spec::ClockLabels;
@@ -226,10 +227,10 @@ impl<'a> DetailChooser<'a> {
                 ..period
                     .until_us
                     .map_or(trace.len(), |us| trace.count_until(us));
-            open.extend(
-                held.filter_map(|id| self.story.step_of(id))
-                    .collect::<BTreeSet<usize>>(),
-            );
+            let mut steps = Vec::from_iter(held.filter_map(|id| self.story.step_of(id)));
+            // Steps are in the order of their records.
+            steps.dedup();
+            open.extend(steps);
         }
         open
     }
@@ -327,10 +328,8 @@ impl<'a> DetailChooser<'a> {
             .iter()
             .map(|&id| self.run.trace().record(id));
         let requests = records.filter(|record| record.kind == RecordKind::Request);
-        requests
-            .map(|record| record.node)
-            .filter(|node| !members.contains(node))
-            .collect()
+        let nodes = requests.map(|record| record.node);
+        set_of(nodes.filter(|node| !members.contains(node)))
     }
 
     /// The groups whose members have a story of their own, each by its first member.

@@ -9,8 +9,8 @@
 //! so positions do not depend on the order in which brokers joined.
 
 use super::positions::Positions;
+use lightcone_base::sort::set_of;
 use lightcone_trace::NodeId;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 use xxhash_rust::xxh64::xxh64;
 
@@ -124,7 +124,7 @@ impl Ring {
 
     /// How much of the circle each broker has, in parts per million.
     pub fn shares_ppm(&self) -> Vec<(NodeId, u64)> {
-        let brokers: BTreeSet<NodeId> = self.points.iter().map(|(_, broker)| *broker).collect();
+        let brokers = set_of(self.points.iter().map(|(_, broker)| *broker));
         let mut shares: Vec<(NodeId, u128)> =
             brokers.into_iter().map(|broker| (broker, 0)).collect();
         // Each point owns the arc since the previous point. A single broker needs a special case,

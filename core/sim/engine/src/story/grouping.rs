@@ -7,6 +7,7 @@
 //! - An *intervention* is an episode of the kind `ACTION` that is not a request, such as a crash.
 
 use crate::Run;
+use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::episodes::{Episode, EpisodeId, EpisodeKind, EpisodeLog};
 use lightcone_trace::{Action, ActionTime, RecordId, RecordKind};
 
@@ -102,7 +103,7 @@ fn request_times_us(run: &Run) -> Option<Vec<u64>> {
         ActionTime::After(id) => (id < trace.len()).then(|| trace.record(id).at_us),
     };
     let mut times: Vec<u64> = requests.filter_map(|planned| time(planned.when)).collect();
-    times.sort_unstable();
+    sort_by_key(&mut times, |&time| time);
     Some(times)
 }
 

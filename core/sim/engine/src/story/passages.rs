@@ -4,11 +4,11 @@ use super::StepWriter;
 use super::division::handler_of;
 use super::grouping::{EpisodeGroup, by_kind};
 use lightcone_base::format::capitalised;
-use lightcone_base::sort::sort_by_key;
+use lightcone_base::sort::{set_of, sort_by_key};
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeKind, NarratorQuery, Wording, count_in_words,
 };
-use lightcone_trace::{Action, MessageId, RecordId, RecordKind};
+use lightcone_trace::{Action, RecordId, RecordKind};
 use std::collections::BTreeSet;
 
 /// Explaining an arrival searches the whole past, so later ones are only named.
@@ -64,7 +64,7 @@ impl StepWriter<'_> {
             return;
         }
         let untold_records = self.told_from..self.log.record_count();
-        let active = BTreeSet::from_iter(untold_records.filter_map(|id| self.log.owner(id)));
+        let active = set_of(untold_records.filter_map(|id| self.log.owner(id)));
         let is_untold =
             |id: &EpisodeId| active.contains(id) || self.log.episode(*id).end >= self.told_from;
         groups.retain(|group| group.episodes.iter().any(is_untold));
@@ -175,14 +175,13 @@ impl StepWriter<'_> {
             Action::Message { which, .. } => Some(self.find_message(*which)),
             _ => None,
         };
-        let changed: BTreeSet<MessageId> =
-            self.action_records().filter_map(changed_message).collect();
+        let changed = set_of(self.action_records().filter_map(changed_message));
         if changed.is_empty() && self.run.scenario().setup.hold_periods().is_empty() {
             return Vec::new();
         }
 
         let clauses = told.iter().flat_map(|passage| &passage.clauses);
-        let cited: BTreeSet<RecordId> = clauses.map(|clause| clause.record).collect();
+        let cited = set_of(clauses.map(|clause| clause.record));
         let mut passages = Vec::new();
         let mut arrived = BTreeSet::new();
         for id in 0..self.log.record_count() {

@@ -170,7 +170,7 @@ pub fn link_options(s: &Session, a: NodeId, b: NodeId) -> Vec<FaultOption> {
 /// The partition with a group for each number in `groups`, which has one number for each process.
 pub fn partition_action(groups: &[usize]) -> Action {
     let mut numbers = groups.to_vec();
-    numbers.sort_unstable();
+    sort_by_key(&mut numbers, |&number| number);
     numbers.dedup();
     let members = |group: usize| {
         (0..groups.len())

@@ -8,6 +8,7 @@ use crate::layout::{FORBIDDEN, Font, Size};
 use crate::marks::point_before_end;
 use crate::scene::{Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
+use lightcone_base::sort::sort_by;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{Action, RecordId, RecordKind};
 
@@ -70,7 +71,7 @@ impl RunRow<'_> {
             // Several numbers at one event must read from left to right, so hand out their places
             // in that order.
             let mut centres: Vec<Point> = at_one_event.iter().map(|number| number.centre).collect();
-            centres.sort_by(|a, b| a.0.total_cmp(&b.0));
+            sort_by(&mut centres, |a, b| a.0.total_cmp(&b.0));
             for (number, centre) in at_one_event.iter().zip(centres) {
                 self.draw_number(centre, number.step);
             }

@@ -6,6 +6,7 @@ use super::{Cx, Event, FAILED_CHANGE, HANDOVER, JOIN, QueueNarrator, TAKEOVER};
 use crate::protocol::note::{ReplyNote, StatusNote};
 use crate::protocol::{Id, MemberStatus, Message, Note};
 use lightcone_base::format::capitalised;
+use lightcone_base::sort::set_of;
 use lightcone_protocol::episodes::{
     Clause, Episode, EpisodeId, EpisodeKind, Wording, agree, short_list,
 };
@@ -271,7 +272,7 @@ impl QueueNarrator {
             known.last = event.id;
         } else {
             moves.push(Move {
-                queues: BTreeSet::from([Rc::clone(queue)]),
+                queues: set_of([Rc::clone(queue)]),
                 from,
                 to,
                 kind,

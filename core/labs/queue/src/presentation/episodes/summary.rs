@@ -7,13 +7,13 @@ use crate::protocol::Message;
 use crate::protocol::note::{DeliveryState, MoveReason};
 use lightcone_base::format::capitalised;
 use lightcone_base::json::millis_text;
-use lightcone_base::sort::sort_by_key;
+use lightcone_base::sort::{set_of, sort_by_key};
 use lightcone_protocol::episodes::{
     EpisodeId, EpisodeLog, Wording, agree, count_in_words, join_with_and,
 };
 use lightcone_trace::frame::Status;
 use lightcone_trace::{NodeId, RecordKind};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// With more owners than this, the outcome only counts the queues.
@@ -191,7 +191,7 @@ impl QueueNarrator {
             .filter_map(|episode| self.rebalancings.get(episode))
             .flat_map(|facts| &facts.moves);
         if let Some(last) = moves.clone().next_back() {
-            let queues: BTreeSet<&Rc<str>> = moves.flat_map(|moved| &moved.queues).collect();
+            let queues = set_of(moves.flat_map(|moved| &moved.queues));
             let text = format!(
                 "{heading} move {}, the last one to {}.",
                 list_queues(cx, queues),

@@ -5,6 +5,7 @@ use crate::protocol::note::{DeliveryState, MoveReason, ReplyNote, TransitionNote
 use crate::protocol::{
     BrokerReply, Ctx, Id, Message, MessagePhase, MessageStage, Note, Queue, StoredMessage,
 };
+use lightcone_base::sort::set_of;
 use lightcone_lab_common::display::{running_total, series};
 use lightcone_protocol::{CheckContext, Meter, ProcessView, Reading};
 use lightcone_spec::{Aggregation, Sample, Series};
@@ -271,10 +272,11 @@ pub(crate) fn metrics(
     processes: &[ProcessView<'_, Queue>],
     now_us: u64,
 ) -> Vec<(&'static str, u64)> {
-    let queues: BTreeSet<_> = processes
-        .iter()
-        .flat_map(|process| process.durable.log.keys())
-        .collect();
+    let queues = set_of(
+        processes
+            .iter()
+            .flat_map(|process| process.durable.log.keys()),
+    );
     let items: Vec<StoredMessage> = queues
         .into_iter()
         .flat_map(|queue| merged_messages(processes, queue).into_values())

@@ -6,7 +6,7 @@ use crate::presentation::labels::{self, id_text};
 use crate::protocol::clients::consumer;
 use crate::protocol::{Ctx, Id, MessagePhase, Queue, StoredMessage, as_broker, as_consumer};
 use lightcone_base::format::format_ms;
-use lightcone_base::sort::sort_by_key;
+use lightcone_base::sort::{sort_by, sort_by_key};
 use lightcone_lab_common::display::{mark_if, names_or_dash};
 use lightcone_lab_common::labels::{join_names, quoted};
 use lightcone_lab_common::user_text::cell_text;
@@ -108,7 +108,7 @@ pub(crate) fn queue_panels(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> V
                 .any(|process| process.durable.log.contains_key(queue))
         });
     }
-    all.sort_by(|(count_a, name_a), (count_b, name_b)| {
+    sort_by(&mut all, |(count_a, name_a), (count_b, name_b)| {
         count_b.cmp(count_a).then_with(|| name_a.cmp(name_b))
     });
     all.into_iter()

@@ -5,7 +5,7 @@ use super::{live_count_on_disk, merged_messages, newest_membership};
 use crate::protocol::members::Rings;
 use crate::protocol::positions::{Positions, QUEUES_MAX};
 use crate::protocol::{Ctx, MemberStatus, MembershipTable, MessagePhase, Queue, Ring, as_broker};
-use lightcone_base::sort::sort_by_key;
+use lightcone_base::sort::{map_of, set_of, sort_by_key};
 use lightcone_lab_common::display::{mark_if, names_or_dash, table_panel};
 use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::ProcessView;
@@ -31,15 +31,10 @@ pub(super) fn queue_names(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> BT
         .iter()
         .filter_map(as_broker)
         .flat_map(|broker| broker.queues.keys());
-    known
-        .chain(
-            processes
-                .iter()
-                .flat_map(|process| process.durable.log.keys()),
-        )
-        .cloned()
-        .chain(ctx.setup.given_queues())
-        .collect()
+    let logged = processes
+        .iter()
+        .flat_map(|process| process.durable.log.keys());
+    set_of(known.chain(logged).cloned().chain(ctx.setup.given_queues()))
 }
 
 /// The brokers that currently serve a queue. During a partition there may be several.
@@ -215,7 +210,7 @@ pub(crate) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
     let table = newest_membership(ctx, processes);
     let rings = Rings::from_table(ctx, table);
     let drawn = drawn_brokers(ctx, table);
-    let shares: BTreeMap<NodeId, u64> = rings.current.shares_ppm().into_iter().collect();
+    let shares = map_of(rings.current.shares_ppm());
     let member = |broker: &NodeId| ring_member(ctx, processes, table, &rings, &shares, *broker);
     let key = |queue: &Rc<str>| queue_marker(ctx, processes, &rings.current, &drawn, queue);
     Panel::Ring {
@@ -414,8 +409,7 @@ fn moving_arcs(rings: &Rings, drawn: &[NodeId]) -> Vec<RingMove> {
 pub(crate) fn brokers_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
     let table = newest_membership(ctx, processes);
     let rings = Rings::from_table(ctx, table);
-    let shares_by_broker =
-        |ring: &Ring| -> BTreeMap<NodeId, u64> { ring.shares_ppm().into_iter().collect() };
+    let shares_by_broker = |ring: &Ring| map_of(ring.shares_ppm());
     let now = shares_by_broker(&rings.current);
     let next = shares_by_broker(&rings.next);
     let queues = queue_names(ctx, processes);

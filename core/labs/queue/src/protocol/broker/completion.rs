@@ -9,9 +9,10 @@ use crate::protocol::{
     Broker, BrokerReply, DiskChange, Effects, Id, MessagePhase, MessageStage, Note, Queue,
     StoredMessage, Timer, Write,
 };
+use lightcone_base::sort::set_of;
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::NodeId;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// Handles the completion of a batch.
@@ -153,7 +154,7 @@ fn run_after_write(
     }
 
     // Send to the replicas first and answer the clients last.
-    let names: BTreeSet<&Rc<str>> = completed.iter().map(|(item, _)| &item.queue).collect();
+    let names = set_of(completed.iter().map(|(item, _)| &item.queue));
     for name in &names {
         replication::replicate_queue(cx, broker, name, true, out);
     }

@@ -4,6 +4,7 @@ use super::CausalNarrator;
 use super::handler::{Handler, name, operation, quote, request_label};
 use crate::Run;
 use lightcone_base::format::capitalised;
+use lightcone_base::sort::set_of;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeLog, NarratorQuery, Wording, agree, count_in_words, sentences,
     short_list,
@@ -223,8 +224,8 @@ fn describe_deliveries(run: &Run, deliveries: &[RecordId]) -> String {
 /// Names the requests without a reply. Many operations never reply, so a request counts only if
 /// another call of its operation has a reply.
 fn describe_open_requests(run: &Run, mut requests: Vec<RecordId>, replies: &[RecordId]) -> String {
-    let answered = BTreeSet::from_iter(replies.iter().map(|&id| run.trace().record(id).cause));
-    let replying = BTreeSet::from_iter(answered.iter().map(|&id| operation(run, id)));
+    let answered = set_of(replies.iter().map(|&id| run.trace().record(id).cause));
+    let replying = set_of(answered.iter().map(|&id| operation(run, id)));
     requests.retain(|id| !answered.contains(id) && replying.contains(operation(run, *id)));
     if requests.is_empty() {
         return String::new();
