@@ -13,7 +13,7 @@ mod marking;
 mod notes;
 mod partitions;
 
-pub(crate) use clocks::mark_changes;
+pub use clocks::mark_changes;
 pub(crate) use notes::DrawnSymbols;
 pub(crate) use partitions::Side;
 

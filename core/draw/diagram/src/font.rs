@@ -38,7 +38,7 @@ static ASCII_600: [u16; 95] = [
 ];
 
 /// Every other character of the face, in ascending order.
-static OTHER: [char; 264] = [
+pub static OTHER: [char; 264] = [
     '\u{a0}', '¡', '¢', '£', '¤', '¥', '¦', '§', '¨', '©', 'ª', '«', '¬', '®', '¯', '°', '±', '²',
     '³', '´', 'µ', '¶', '·', '¸', '¹', 'º', '»', '¼', '½', '¾', '¿', 'À', 'Á', 'Â', 'Ã', 'Ä', 'Å',
     'Æ', 'Ç', 'È', 'É', 'Ê', 'Ë', 'Ì', 'Í', 'Î', 'Ï', 'Ð', 'Ñ', 'Ò', 'Ó', 'Ô', 'Õ', 'Ö', '×', 'Ø',
@@ -126,37 +126,4 @@ fn is_zero_width(c: char) -> bool {
             | '\u{2060}'..='\u{2064}' | '\u{2066}'..='\u{2069}' | '\u{fe00}'..='\u{fe0f}'
             | '\u{feff}'
     )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_other_characters_ascend() {
-        assert!(OTHER.windows(2).all(|pair| pair[0] < pair[1]));
-    }
-
-    #[test]
-    fn digits_are_tabular_in_both_weights() {
-        for bold in [false, true] {
-            for digit in '0'..='9' {
-                assert_eq!(advance(digit, bold), advance('0', bold));
-            }
-        }
-    }
-
-    #[test]
-    fn a_width_is_the_sum_of_the_advances() {
-        let units: u32 = "x′ → −γt".chars().map(|c| advance(c, true)).sum();
-        let expected = units as f32 * 12.0 / UNITS_PER_EM as f32;
-        assert_eq!(text_width("x′ → −γt", 12.0, true), expected);
-        assert_eq!(text_width("", 12.0, false), 0.0);
-    }
-
-    #[test]
-    fn characters_outside_the_face_have_a_width_too() {
-        assert_eq!(advance('中', false), UNITS_PER_EM);
-        assert_eq!(advance('\u{301}', false), 0);
-    }
 }

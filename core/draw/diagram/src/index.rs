@@ -20,7 +20,7 @@ use lightcone_engine::Run;
 use lightcone_trace::frame::Band;
 use lightcone_trace::hints::{BandHint, Hue};
 use lightcone_trace::{Action, MessageId, NodeId, Record, RecordId, RecordKind, Trace};
-pub use phases::Phase;
+pub use phases::{Phase, PhaseTracker};
 use std::collections::BTreeSet;
 use std::rc::Rc;
 pub(crate) use tracks::{SubjectId, TrackRow};
@@ -125,7 +125,7 @@ pub struct DiagramIndex {
     bands: Vec<Vec<(RecordId, Option<Band>)>>,
     /// The number of the trace's band changes that `bands` and `phases` cover.
     indexed_band_changes: usize,
-    phases: phases::PhaseTracker,
+    phases: PhaseTracker,
     /// Message kinds in order of first appearance.
     message_kinds: Vec<&'static str>,
     filter: Option<Rc<RecordFilter>>,
@@ -537,36 +537,5 @@ impl DiagramIndex {
     /// First record that has at least this step.
     pub fn first_at_step(&self, step: u32) -> RecordId {
         self.steps.partition_point(|&s| s < step) as RecordId
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use lightcone_engine::run;
-
-    #[test]
-    fn finds_exactly_the_arrows_in_a_time_range() {
-        let alphabet = lightcone_labs::LABS[0]
-            .spec()
-            .scenario("alphabet")
-            .expect("the scenario is built in");
-        let run = run(lightcone_labs::parse(&alphabet.json()).expect("a scenario"));
-        let index = DiagramIndex::of(&run);
-        for (from, to) in [
-            (0, 400_000),
-            (50_000, 60_000),
-            (100_000, 100_000),
-            (399_000, 400_000),
-        ] {
-            let found: Vec<RecordId> = index.arrows_between(from, to).map(|a| a.end).collect();
-            let all = run.trace().ids().filter(|&id| {
-                let r = run.trace().record(id);
-                matches!(r.kind, RecordKind::Receive | RecordKind::Drop)
-                    && r.at_us >= from
-                    && run.trace().message(r.message).sent_us <= to
-            });
-            assert_eq!(found, all.collect::<Vec<_>>(), "{from}..{to}");
-        }
     }
 }

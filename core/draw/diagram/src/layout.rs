@@ -12,7 +12,7 @@ mod arrows;
 mod bands;
 pub(crate) mod clock;
 mod cut;
-pub(crate) mod footprint;
+pub mod footprint;
 mod label_placer;
 mod lanes;
 mod marks;
@@ -29,10 +29,10 @@ pub use label_placer::{FORBIDDEN, LabelPlacer};
 pub(crate) use label_placer::{NO_ROUND, Size};
 pub use lanes::stack_lanes;
 pub(crate) use lanes::{LANE_MARGIN, Strip, THIN_LANE_SPACING, fit_lanes};
-pub use marks::MarkSpot;
-pub(crate) use marks::{Emphasis, chip_width};
-pub use names::NameColumn;
+pub(crate) use marks::chip_width;
+pub use marks::{Emphasis, MarkSpot};
 pub(crate) use names::{NAME_GAP, NAME_MARGIN, NAME_ROW_HEIGHT};
+pub use names::{NameColumn, shorten_names};
 pub(crate) use ruler::TICK_GAP;
 pub use text::{Font, wrap_text};
 pub(crate) use text::{is_unbreakable, phrases};
@@ -95,7 +95,7 @@ pub struct Painter {
     /// Whether messages are also named in other rows, or at bars. All agree on the shortest wording.
     pub(crate) has_fixed_wordings: bool,
     /// The event or arrow that new shapes belong to.
-    pub(crate) owner: Option<ShapeOwner>,
+    pub owner: Option<ShapeOwner>,
     /// The words in idle bands with their positions, so that the next lane can line up with them.
     idle_words: Vec<(String, f32)>,
     /// The bands that had no room for their word, with that word.

@@ -46,12 +46,13 @@ pub use axis::{Axis, LOGICAL_STEP};
 pub use caption::{Caption, FigureText, OmittedTexts, PartText};
 pub use compat::moments::KeyMoment;
 pub use compat::{automatic_steps, fit_highlights, step_at, tear_edges};
+pub use content::mark_changes;
 pub use damage::{Repaint, Scroll};
 pub use defects::Defects;
 pub use figure::RunFigure;
 pub use folding::round_trip_of;
 pub use geometry::Orientation;
-pub use index::{Arrow, DiagramIndex, IdleGap, Phase, has_mark};
+pub use index::{Arrow, DiagramIndex, IdleGap, Phase, PhaseTracker, has_mark};
 pub use message_kinds::{
     LINK_LAYER, drawn_message, kind_of_message, message_kind_of_record, message_style_index,
 };
@@ -67,11 +68,12 @@ pub use selection::{
 };
 pub use sheet::ImportedFigure;
 pub use sources::history::{
-    HistoryFigure, HistoryGeometry, HistoryViewport, lay_out_history, trim_judgements,
+    HistoryFigure, HistoryGeometry, HistoryViewport, LinearizationPoint, OperationBar,
+    ROW_PX as HISTORY_ROW_PX, bars_and_points, lay_out_history, trim_judgements,
 };
 pub use sources::log::{
     LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogFigure, LogGeometry,
-    LogViewport, lay_out_log,
+    LogViewport, StepAxis, StepGap, lay_out_log,
 };
 pub use sources::run::{is_dense, lay_out, readable_height, ring_upcoming_event, visible_records};
 pub use transcript::{Transcript, TranscriptArrow, TranscriptNote, record_note};

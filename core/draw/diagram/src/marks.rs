@@ -166,35 +166,3 @@ pub fn outline_points(rect: Rect, radius: f32) -> Vec<Point> {
     points.push(points[0]);
     points
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn marks_at_the_ends_of_messages_differ_from_arrowheads_and_from_each_other() {
-        let kinds = [
-            RecordKind::Local,
-            RecordKind::Send,
-            RecordKind::Receive,
-            RecordKind::Deliver,
-            RecordKind::Request,
-            RecordKind::Reply,
-            RecordKind::Timeout,
-        ];
-        let marks = kinds.map(|kind| mark_shapes(kind, (0.0, 0.0), 5.0));
-        let is_triangle = |shape: &Shape| match shape {
-            Shape::Polygon(points) | Shape::Outline { points, .. } => points.len() == 3,
-            _ => false,
-        };
-        assert!(is_triangle(&arrowhead((0.0, 0.0), (9.0, 9.0), 5.0)));
-        for (i, shapes) in marks.iter().enumerate() {
-            assert!(
-                !shapes.iter().any(|(shape, _)| is_triangle(shape)),
-                "{:?}",
-                kinds[i]
-            );
-            assert!(!marks[..i].contains(shapes), "{:?}", kinds[i]);
-        }
-    }
-}

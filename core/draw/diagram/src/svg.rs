@@ -547,31 +547,3 @@ fn unescape(text: &str) -> String {
         .replace("&lt;", "<")
         .replace("&amp;", "&")
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::{DiagramIndex, DiagramView, lay_out};
-    use lightcone_engine::run;
-
-    #[test]
-    fn the_embedded_scenario_round_trips() {
-        let builtin = &lightcone_labs::LABS[0].spec().scenarios[0];
-        let run = run(lightcone_labs::parse(&builtin.json()).expect("a scenario"));
-        let index = DiagramIndex::of(&run);
-        let view = DiagramView::whole(900.0, 3, 0.0, 180_000.0);
-        let scene = lay_out(&run, &index, &view, &run.frame());
-        let text = run.scenario().to_json();
-        let svg = write(
-            &scene,
-            &run,
-            &index,
-            Theme::Light,
-            "A <title> & \"more\"",
-            &text,
-        );
-        assert_eq!(extract_scenario(&svg), Some(text));
-        assert!(svg.contains("A &lt;title&gt; &amp; &quot;more&quot;"));
-        assert_eq!(svg.matches("<g ").count(), svg.matches("</g>").count());
-    }
-}

@@ -11,7 +11,7 @@ use lightcone_core::trace::RecordKind;
 use lightcone_core::trace::hints::Hue;
 use lightcone_diagram::scene::{Point, Scene, Shape, ShapeOwner};
 use lightcone_diagram::theme::ColourRole;
-use lightcone_diagram::{Axis, DiagramIndex, DiagramView, fit_figure, lay_out};
+use lightcone_diagram::{Axis, DiagramView, fit_figure, lay_out};
 use std::collections::BTreeSet;
 
 /// The different texts that `is_wanted` accepts, sorted.

@@ -89,13 +89,7 @@ fn unit_tests_are_only_in_crates_that_run_them() {
             .expect("sources are in a src folder");
         let manifest = std::fs::read_to_string(root().join(folder).join("Cargo.toml"))
             .expect("a crate has a manifest");
-        let as_test_of_core = format!(
-            "path = \"{}/src/lib.rs\"",
-            folder.trim_start_matches("core/")
-        );
-        text.contains("#[test]")
-            && manifest.contains("\ntest = false")
-            && !include_str!("../../../Cargo.toml").contains(&as_test_of_core)
+        text.contains("#[test]") && manifest.contains("\ntest = false")
     });
     assert_eq!(
         Vec::from_iter(skipped.iter().map(|(name, _)| name)),

@@ -126,7 +126,7 @@ fn write_timestamp(
 }
 
 /// A vector in pieces, with the entries in bold that differ from `before`.
-pub(crate) fn mark_changes<T: PartialEq + ToString>(
+pub fn mark_changes<T: PartialEq + ToString>(
     before: &[T],
     after: &[T],
     separator: &str,
@@ -146,20 +146,4 @@ pub(crate) fn mark_changes<T: PartialEq + ToString>(
     }
     runs.push((plain + ")", false));
     runs
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn only_changed_entries_are_bold() {
-        let runs = super::mark_changes(&[0, 0, 1], &[2, 0, 2], ",");
-        let expected = [
-            ("(", false),
-            ("2", true),
-            (",0,", false),
-            ("2", true),
-            (")", false),
-        ];
-        assert_eq!(runs, expected.map(|(text, bold)| (text.to_string(), bold)));
-    }
 }

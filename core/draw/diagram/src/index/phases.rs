@@ -33,14 +33,14 @@ impl Phase {
 
 /// Derives phases from band changes.
 #[derive(Clone, Debug, Default)]
-pub(super) struct PhaseTracker {
+pub struct PhaseTracker {
     /// Each process's current band, if it is that of a leader, a candidate or a follower.
     bands: Vec<Option<Band>>,
-    pub(super) phases: Vec<Phase>,
+    pub phases: Vec<Phase>,
 }
 
 impl PhaseTracker {
-    pub(super) fn add_band_change(
+    pub fn add_band_change(
         &mut self,
         spec: &Phases,
         process_count: usize,
@@ -77,90 +77,5 @@ impl PhaseTracker {
         if !self.phases.last().is_some_and(is_same) {
             self.phases.push(phase);
         }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const SPEC: Phases = Phases {
-        word: "term",
-        leads: "leader",
-        stands: &["candidate"],
-        follows: &["follower"],
-    };
-
-    type Change = (u64, NodeId, Option<(&'static str, u32)>);
-
-    fn phases(changes: &[Change]) -> Vec<(u64, u32, Option<NodeId>)> {
-        let mut tracker = PhaseTracker::default();
-        for &(at_us, node, band) in changes {
-            let band = band.map(|(word, number)| Band {
-                word,
-                number: Some(number),
-                ..Band::default()
-            });
-            tracker.add_band_change(
-                &SPEC,
-                3,
-                &BandChange {
-                    record: 0,
-                    node,
-                    band,
-                },
-                at_us,
-            );
-        }
-        tracker
-            .phases
-            .iter()
-            .map(|p| (p.from_us, p.number, p.leader))
-            .collect()
-    }
-
-    #[test]
-    fn a_new_number_or_leader_starts_a_phase() {
-        let changes = [
-            (0, 0, Some(("follower", 0))),
-            (10, 0, Some(("candidate", 1))),
-            (20, 0, Some(("leader", 1))),
-            (30, 0, None),
-            (40, 1, Some(("leader", 2))),
-        ];
-        assert_eq!(
-            phases(&changes),
-            [
-                (0, 0, None),
-                (10, 1, None),
-                (20, 1, Some(0)),
-                (30, 1, None),
-                (40, 2, Some(1))
-            ]
-        );
-    }
-
-    #[test]
-    fn stale_leaders_and_unrelated_bands_are_ignored() {
-        let changes = [
-            (0, 0, Some(("leader", 1))),
-            (10, 1, Some(("leader", 3))),
-            (20, 2, Some(("holds", 9))),
-            (30, 1, Some(("follower", 3))),
-        ];
-        assert_eq!(
-            phases(&changes),
-            [(0, 1, Some(0)), (10, 3, Some(1)), (30, 3, None)]
-        );
-    }
-
-    #[test]
-    fn zero_length_phases_are_dropped() {
-        let changes = [
-            (0, 0, Some(("leader", 1))),
-            (10, 0, None),
-            (10, 0, Some(("leader", 1))),
-        ];
-        assert_eq!(phases(&changes), [(0, 1, Some(0))]);
     }
 }

@@ -48,7 +48,7 @@ pub enum ArrowEnd {
 /// An arrow, ready to be drawn.
 #[derive(Clone, Debug)]
 pub struct ArrowLine {
-    pub(crate) hitbox: ArrowHitbox,
+    pub hitbox: ArrowHitbox,
     /// The points between its ends, if it is not straight.
     pub(crate) bends: Vec<Point>,
     pub(crate) end: ArrowEnd,

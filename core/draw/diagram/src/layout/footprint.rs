@@ -12,7 +12,7 @@ const BUCKETS_MAX: usize = 100_000;
 
 /// A rectangle at any angle, or a disc.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Footprint {
+pub struct Footprint {
     pub(crate) centre: Point,
     /// The unit vector along its width.
     pub(crate) along: Point,
@@ -35,16 +35,16 @@ impl Footprint {
         }
     }
 
-    pub(crate) fn of_rect(rect: Rect) -> Footprint {
+    pub fn of_rect(rect: Rect) -> Footprint {
         Footprint::rotated(centre(rect), (1.0, 0.0), rect.w, rect.h)
     }
 
-    pub(crate) fn of_segment(from: Point, to: Point, width: f32) -> Footprint {
+    pub fn of_segment(from: Point, to: Point, width: f32) -> Footprint {
         let middle = lerp(from, to, 0.5);
         Footprint::rotated(middle, direction(from, to), distance(from, to), width)
     }
 
-    pub(crate) fn disc(centre: Point, radius: f32) -> Footprint {
+    pub fn disc(centre: Point, radius: f32) -> Footprint {
         Footprint {
             is_disc: true,
             ..Footprint::rotated(centre, (1.0, 0.0), 2.0 * radius, 2.0 * radius)
@@ -87,7 +87,7 @@ impl Footprint {
         distance((0.0, 0.0), (beyond_end, beyond_side))
     }
 
-    pub(crate) fn overlaps(&self, other: &Footprint) -> bool {
+    pub fn overlaps(&self, other: &Footprint) -> bool {
         if self.is_disc {
             return other.distance_to(self.centre) < self.half.0;
         }
@@ -115,14 +115,14 @@ struct Entry<T> {
 }
 
 /// Footprints with a value each, in buckets along the time axis.
-pub(crate) struct FootprintIndex<T> {
+pub struct FootprintIndex<T> {
     orientation: Orientation,
     entries: Vec<Entry<T>>,
     buckets: Vec<Vec<usize>>,
 }
 
 impl<T: Copy> FootprintIndex<T> {
-    pub(crate) fn new(orientation: Orientation) -> FootprintIndex<T> {
+    pub fn new(orientation: Orientation) -> FootprintIndex<T> {
         FootprintIndex {
             orientation,
             entries: Vec::new(),
@@ -141,7 +141,7 @@ impl<T: Copy> FootprintIndex<T> {
         bucket(middle - reach)..=bucket(middle + reach)
     }
 
-    pub(crate) fn insert(&mut self, footprint: Footprint, value: T) {
+    pub fn insert(&mut self, footprint: Footprint, value: T) {
         let buckets = self.buckets_of(&footprint);
         if self.buckets.len() <= *buckets.end() {
             self.buckets.resize(buckets.end() + 1, Vec::new());
@@ -158,11 +158,7 @@ impl<T: Copy> FootprintIndex<T> {
     }
 
     /// Calls `visit` once for each entry that overlaps a footprint.
-    pub(crate) fn visit_overlapping(
-        &self,
-        footprint: &Footprint,
-        mut visit: impl FnMut(&Footprint, T),
-    ) {
+    pub fn visit_overlapping(&self, footprint: &Footprint, mut visit: impl FnMut(&Footprint, T)) {
         self.any_overlapping(footprint, |other, value| {
             visit(other, value);
             false
@@ -192,30 +188,5 @@ impl<T: Copy> FootprintIndex<T> {
             }
         }
         false
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_slanted_line_overlaps_only_what_it_passes_through() {
-        let line = Footprint::of_segment((0.0, 0.0), (100.0, 100.0), 2.0);
-        let label = |x: f32| Footprint::of_rect(Rect::around((x, 50.0), 20.0, 10.0));
-        assert!(line.overlaps(&label(60.0)) && !line.overlaps(&label(70.0)));
-        assert!(line.overlaps(&Footprint::disc((56.0, 50.0), 4.0)));
-        assert!(!Footprint::disc((58.0, 50.0), 4.0).overlaps(&line));
-    }
-
-    #[test]
-    fn an_entry_in_several_buckets_is_found_once() {
-        let mut index = FootprintIndex::new(Orientation::Down);
-        index.insert(Footprint::of_segment((5.0, 0.0), (5.0, 300.0), 2.0), 'a');
-        index.insert(Footprint::disc((90.0, 150.0), 5.0), 'b');
-        let mut found = Vec::new();
-        let area = Footprint::of_rect(Rect::around((0.0, 150.0), 40.0, 200.0));
-        index.visit_overlapping(&area, |_, value| found.push(value));
-        assert_eq!(found, ['a']);
     }
 }

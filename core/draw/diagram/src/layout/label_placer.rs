@@ -98,7 +98,7 @@ impl LabelPlacer {
     }
 
     /// The total cost of the lines through a rectangle, except those of one round.
-    pub(crate) fn crossings(&self, rect: &Rect, except: Option<usize>) -> f32 {
+    pub fn crossings(&self, rect: &Rect, except: Option<usize>) -> f32 {
         let columns = self.columns_of(rect.x, rect.right());
         let mut total = 0.0;
         for column in columns.clone() {
@@ -195,7 +195,7 @@ impl LabelPlacer {
     }
 
     /// Reserves the cheapest candidate, with a margin at its sides.
-    pub(crate) fn place(
+    pub fn place(
         &mut self,
         candidates: &mut dyn Iterator<Item = (Rect, f32)>,
         cost_max: f32,
@@ -229,63 +229,4 @@ fn crosses(line: &Segment, rect: &Rect) -> bool {
         leave = leave.min(a.max(b));
     }
     enter <= leave
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use proptest::prelude::*;
-
-    const BOUNDS: Rect = Rect {
-        x: 0.0,
-        y: 0.0,
-        w: 300.0,
-        h: 100.0,
-    };
-
-    #[test]
-    fn labels_avoid_lines_and_each_other() {
-        let mut placer = LabelPlacer::new(BOUNDS);
-        placer.add_line((0.0, 0.0), (100.0, 100.0), 1.0, 0);
-        let on_line = Rect {
-            x: 40.0,
-            y: 40.0,
-            w: 20.0,
-            h: 10.0,
-        };
-        let beside = Rect {
-            x: 80.0,
-            y: 20.0,
-            w: 20.0,
-            h: 10.0,
-        };
-        let mut place =
-            |places: &[Rect]| placer.place(&mut places.iter().map(|rect| (*rect, 0.0)), 2.0);
-        assert_eq!(place(&[on_line, beside]), Some(beside));
-        assert_eq!(
-            place(&[beside, on_line]),
-            Some(on_line),
-            "a crossing is better than no label"
-        );
-        assert_eq!(place(&[beside, on_line, Rect { x: 290.0, ..beside }]), None);
-    }
-
-    proptest! {
-        #[test]
-        fn a_line_through_a_rectangle_counts_once(
-            from in (-50.0..350.0_f32, 0.0..100.0_f32),
-            to in (-50.0..350.0_f32, 0.0..100.0_f32),
-            fraction in 0.0..1.0_f32,
-            reach in 1.0..150.0_f32,
-        ) {
-            let mut placer = LabelPlacer::new(BOUNDS);
-            placer.add_line(from, to, 1.0, 7);
-            let x = from.0 + (to.0 - from.0) * fraction;
-            let y = from.1 + (to.1 - from.1) * fraction;
-            let rect = Rect::around((x, y), reach, 4.0);
-            prop_assert_eq!(placer.crossings(&rect, None), 1.0);
-            prop_assert_eq!(placer.crossings(&rect, Some(7)), 0.0);
-            prop_assert_eq!(placer.crossings(&Rect { y: 101.0, ..rect }, None), 0.0);
-        }
-    }
 }

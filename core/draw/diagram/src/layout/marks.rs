@@ -36,7 +36,7 @@ pub struct MarkSpot {
     pub(crate) ink: ColourRole,
     pub(crate) alpha: f32,
     pub(crate) is_faint: bool,
-    pub(crate) chip: Option<String>,
+    pub chip: Option<String>,
     pub(crate) chip_height: f32,
     /// Where a chip has a plain mark as well, because the axis promises that positions are times.
     pub(crate) pin: Option<Point>,
@@ -65,7 +65,7 @@ impl MarkSpot {
 
 /// The reasons for rings around a mark.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Emphasis {
+pub struct Emphasis {
     pub(crate) is_selected: bool,
     pub(crate) is_wrong: bool,
     /// Whether it leads up to a violation at another event.
@@ -262,7 +262,7 @@ impl Painter {
     }
 
     /// Draws a mark that stands for one event and needs no arranging.
-    pub(crate) fn draw_event(&mut self, id: u32, spot: &MarkSpot, emphasis: Emphasis) {
+    pub fn draw_event(&mut self, id: u32, spot: &MarkSpot, emphasis: Emphasis) {
         self.owner = Some(ShapeOwner::Event(id));
         self.draw_mark(spot);
         self.draw_rings(spot, emphasis);

@@ -47,7 +47,7 @@ impl NameColumn {
 }
 
 /// Shortens bold names so that different ones stay different.
-fn shorten_names<'a>(names: &[&'a str], available_px: f32) -> BTreeMap<&'a str, String> {
+pub fn shorten_names<'a>(names: &[&'a str], available_px: f32) -> BTreeMap<&'a str, String> {
     let cut = |text: &str, px: f32| Font::NAME.truncate(text, px);
     let mut short: BTreeMap<&str, String> = names
         .iter()
@@ -144,38 +144,6 @@ impl Painter {
             y: y - breadth / 2.0,
             w: self.plot.x - 4.0,
             h: breadth,
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use proptest::prelude::*;
-    use std::collections::BTreeSet;
-
-    #[test]
-    fn a_shortened_name_keeps_the_word_that_differs() {
-        let names = [
-            "coursework-lockservice-node1-1",
-            "coursework-lockservice-node2-1",
-            "db",
-        ];
-        assert_eq!(
-            Vec::from_iter(shorten_names(&names, 120.0).into_values()),
-            ["…node1-1", "…node2-1", "db"]
-        );
-    }
-
-    proptest! {
-        #[test]
-        fn shortened_names_fit_and_stay_distinct(
-            names in prop::collection::btree_set("(aaaaaaaaaaaa|é|b|-){1,6}", 1..12),
-            px in 50.0..200.0_f32,
-        ) {
-            let short = shorten_names(&Vec::from_iter(names.iter().map(String::as_str)), px);
-            prop_assert_eq!(BTreeSet::from_iter(short.values()).len(), names.len());
-            prop_assert!(short.values().all(|name| Font::NAME.width(name) <= px));
         }
     }
 }

@@ -23,7 +23,7 @@ use std::collections::BTreeSet;
 pub use visible_range::trim_judgements;
 
 /// The height of a row, and the offset and height of its bars.
-const ROW_PX: f32 = 52.0;
+pub const ROW_PX: f32 = 52.0;
 const BAR_TOP_PX: f32 = 18.0;
 const BAR_PX: f32 = 20.0;
 /// Heights of the lines for a key heading, a fault and the violation's label.
@@ -53,20 +53,20 @@ enum ViolationRole {
 
 /// An operation, placed.
 #[derive(Clone, Debug)]
-struct OperationBar {
-    operation: usize,
-    label: String,
+pub struct OperationBar {
+    pub operation: usize,
+    pub label: String,
     role: ViolationRole,
     is_update: bool,
     /// Whether the search reached it.
     reached: bool,
     /// The bar runs from call to return, or to the end of its label if there is no return.
-    from: f32,
-    to: f32,
+    pub from: f32,
+    pub to: f32,
     /// End of the dashed tail, if the operation never returned.
     tail: Option<f32>,
     /// Top of its row.
-    y: f32,
+    pub y: f32,
 }
 
 /// A text at a position: the top of a row for names and headings, and x for labels on the axis.
@@ -88,10 +88,10 @@ struct FaultSpan {
 
 /// Where an operation takes effect.
 #[derive(Clone, Debug)]
-struct LinearizationPoint {
-    at: Point,
+pub struct LinearizationPoint {
+    pub at: Point,
     /// The operation's place in the order, counted from 1.
-    number: usize,
+    pub number: usize,
 }
 
 /// The geometry of a chart, computed once. Visible parts are laid out on demand.
@@ -245,6 +245,13 @@ impl HistoryGeometry {
     }
 }
 
+/// The bars of a chart, and the linearization points of each judgement.
+pub fn bars_and_points(
+    geometry: &HistoryGeometry,
+) -> (&[OperationBar], &[Vec<LinearizationPoint>]) {
+    (&geometry.bars, &geometry.linearization_points)
+}
+
 impl OperationBar {
     /// Width of the label, with padding.
     fn label_width(&self) -> f32 {
@@ -396,6 +403,3 @@ pub fn lay_out_history(history: &History, judgements: &[CheckResult]) -> Scene {
         chosen: None,
     })
 }
-
-#[cfg(test)]
-mod tests;

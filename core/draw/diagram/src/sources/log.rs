@@ -9,9 +9,8 @@ mod cut;
 mod figure;
 mod labels;
 mod screen;
-#[cfg(test)]
-pub(super) mod tests;
 
+pub use axis::{StepAxis, StepGap};
 pub use cut::{LogCut, LogCutReport};
 pub use figure::LogFigure;
 
@@ -20,7 +19,6 @@ use crate::legend::{EVENT_MEANINGS, LegendSymbol};
 use crate::scene::{Point, Scene};
 use crate::theme::ColourRole;
 use arrows::LogArrow;
-use axis::StepAxis;
 use clocks::ShownClocks;
 use labels::{LABEL_GAP_PX, LabelSlot, TEXT_MAX_PX};
 use lightcone_base::format::pluralize;

@@ -10,7 +10,7 @@ const GAP_WIDTH: f32 = 1.5;
 
 /// A stretch of steps in which no message is sent or received.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct StepGap {
+pub struct StepGap {
     /// Its first step, counted from 1.
     pub from: u32,
     /// Its last step, inclusive.
@@ -21,7 +21,7 @@ pub(super) struct StepGap {
 
 /// Positions of steps, in step widths from the left.
 #[derive(Clone, Debug, Default)]
-pub(super) struct StepAxis {
+pub struct StepAxis {
     /// The position of each step, by its number. Empty if the steps are evenly spaced.
     pub positions: Vec<f32>,
     pub gaps: Vec<StepGap>,
@@ -29,7 +29,7 @@ pub(super) struct StepAxis {
 }
 
 impl StepAxis {
-    pub(super) fn even(count: u32) -> StepAxis {
+    pub fn even(count: u32) -> StepAxis {
         StepAxis {
             length: count as f32,
             ..StepAxis::default()
@@ -38,7 +38,7 @@ impl StepAxis {
 
     /// Collapses the gaps, except those that start at a step in `opened`. `busy` says for each step
     /// whether it sends or receives a message. Steps count from 1, so `busy[0]` is ignored.
-    pub(super) fn compressed(busy: &[bool], opened: &[u32]) -> StepAxis {
+    pub fn compressed(busy: &[bool], opened: &[u32]) -> StepAxis {
         let mut axis = StepAxis {
             positions: vec![0.0],
             ..StepAxis::default()
@@ -69,7 +69,7 @@ impl StepAxis {
         axis
     }
 
-    pub(super) fn position(&self, step: u32) -> f32 {
+    pub fn position(&self, step: u32) -> f32 {
         if self.positions.is_empty() {
             return step as f32;
         }
@@ -80,7 +80,7 @@ impl StepAxis {
     }
 
     /// The first step after a position.
-    pub(super) fn first_step_after(&self, position: f32) -> u32 {
+    pub fn first_step_after(&self, position: f32) -> u32 {
         if self.positions.is_empty() {
             return position.max(0.0) as u32 + 1;
         }
@@ -88,61 +88,11 @@ impl StepAxis {
     }
 
     /// The collapsed gap that contains a step.
-    pub(super) fn collapsed_gap_at(&self, step: u32) -> Option<StepGap> {
+    pub fn collapsed_gap_at(&self, step: u32) -> Option<StepGap> {
         let n = self.gaps.partition_point(|gap| gap.to < step);
         self.gaps
             .get(n)
             .copied()
             .filter(|gap| gap.from <= step && !gap.expanded)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn idle_steps_become_gaps_and_keep_their_order() {
-        let busy: Vec<bool> = "-x.....xx..x......".chars().map(|c| c == 'x').collect();
-        let axis = StepAxis::compressed(&busy, &[]);
-        assert_eq!(
-            axis.gaps.iter().map(|f| (f.from, f.to)).collect::<Vec<_>>(),
-            [(2, 6), (12, 17)]
-        );
-        assert_eq!(
-            [1, 2, 6, 7, 11, 12].map(|step| axis.position(step)),
-            [1.0, 2.25, 2.25, 3.5, 7.5, 8.75]
-        );
-        assert_eq!(
-            (
-                axis.length,
-                axis.collapsed_gap_at(4).map(|f| f.from),
-                axis.collapsed_gap_at(9)
-            ),
-            (9.0, Some(2), None)
-        );
-        assert_eq!(
-            (
-                axis.first_step_after(0.5),
-                axis.first_step_after(1.0),
-                axis.first_step_after(2.5),
-                axis.first_step_after(99.0)
-            ),
-            (1, 2, 7, 18)
-        );
-        let opened = StepAxis::compressed(&busy, &[2]);
-        assert_eq!(
-            (
-                opened.position(6),
-                opened.collapsed_gap_at(4),
-                opened.gaps.len()
-            ),
-            (6.0, None, 2)
-        );
-        let even = StepAxis::even(17);
-        assert_eq!(
-            (even.position(9), even.first_step_after(9.5), even.length),
-            (9.0, 10, 17.0)
-        );
     }
 }

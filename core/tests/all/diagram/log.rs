@@ -1,9 +1,11 @@
-use super::*;
-use crate::FigurePreset;
-use crate::scene::{Rect, SceneItem, Shape};
-use crate::svg;
-use crate::theme::Theme;
+//! The diagram of an imported log.
+
 use lightcone_base::random::Rng;
+use lightcone_diagram::font::text_width;
+use lightcone_diagram::scene::{Rect, Scene, SceneItem, Shape};
+use lightcone_diagram::theme::{ColourRole, Theme};
+use lightcone_diagram::{FigurePreset, LogFigure, LogGeometry, lay_out_log, svg};
+use lightcone_execution::Execution;
 use lightcone_log_import::{LogParser, read_log};
 
 #[test]
@@ -77,7 +79,7 @@ fn random_log(seed: u64, events: usize) -> Execution {
 }
 
 /// The texts of a scene. Panics if two overlap, or one leaves the picture.
-pub(in crate::sources) fn separate_texts(scene: &Scene) -> Vec<&str> {
+pub(super) fn separate_texts(scene: &Scene) -> Vec<&str> {
     let mut texts: Vec<(Rect, &str)> = Vec::new();
     for item in &scene.items {
         let Shape::Text {
@@ -91,7 +93,7 @@ pub(in crate::sources) fn separate_texts(scene: &Scene) -> Vec<&str> {
         else {
             continue;
         };
-        let w = crate::font::text_width(text, *size, *bold);
+        let w = text_width(text, *size, *bold);
         let x = at.0 - [0.0, w / 2.0, w][*anchor as usize];
         let rect = Rect {
             x,
@@ -118,13 +120,13 @@ pub(in crate::sources) fn separate_texts(scene: &Scene) -> Vec<&str> {
 fn a_wrapped_figure_keeps_every_text_and_draws_an_arrow_at_most_twice() {
     for seed in 0..12 {
         let execution = random_log(seed, 70);
+        let placements = execution.placements();
+        let message_count = placements.iter().map(|place| place.heard.len()).sum();
         for preset in FigurePreset::ALL.map(Some).into_iter().chain([None]) {
-            let figure = LogFigure {
-                preset,
-                is_unbounded: true,
-                ..LogFigure::default()
-            }
-            .lay_out(&execution);
+            let mut options = LogFigure::default();
+            options.preset = preset;
+            options.is_unbounded = true;
+            let figure = options.lay_out(&execution);
             let labelled = separate_texts(&figure.scene)
                 .iter()
                 .filter(|text| text.contains('#'))
@@ -135,7 +137,7 @@ fn a_wrapped_figure_keeps_every_text_and_draws_an_arrow_at_most_twice() {
                 "{seed} {preset:?}"
             );
             if preset != Some(FigurePreset::Slide) {
-                let mut counts = vec![0; LogGeometry::new(&execution).arrows.len()];
+                let mut counts = vec![0; message_count];
                 figure
                     .scene
                     .arrows
@@ -170,12 +172,9 @@ fn a_small_log_fills_a_viewport() {
 fn a_wrong_clock_is_marked_with_the_line_in_its_file() {
     let execution = read("A {\"A\":1} asks\nB {\"A\":1,\"B\":1} hears\nB {\"B\":2} forgets\n");
     let files = vec![("logs/a.log".into(), 1), ("logs/b.log".into(), 2)];
-    let scene = LogFigure {
-        files,
-        ..LogFigure::default()
-    }
-    .lay_out(&execution)
-    .scene;
+    let mut options = LogFigure::default();
+    options.files = files;
+    let scene = options.lay_out(&execution).scene;
     assert!(separate_texts(&scene).contains(&"line 2 of b.log"));
     assert!(
         scene

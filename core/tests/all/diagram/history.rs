@@ -1,8 +1,17 @@
-use super::*;
-use crate::svg;
-use crate::theme::Theme;
+//! The chart of a history.
+
+use super::log::separate_texts;
 use lightcone_base::random::Rng;
-use lightcone_consistency::{Model, SearchLimits, check_history, parse_history};
+use lightcone_consistency::{
+    Consistency, Model, SearchLimits, Verdict, check_history, operation_label, parse_history,
+};
+use lightcone_diagram::layout::Font;
+use lightcone_diagram::theme::Theme;
+use lightcone_diagram::{
+    FigurePreset, HISTORY_ROW_PX, HistoryFigure, HistoryGeometry, HistoryViewport, bars_and_points,
+    lay_out_history, svg,
+};
+use std::collections::BTreeSet;
 
 /// A mostly correct history of concurrent reads and writes of one register. Some operations never
 /// return.
@@ -53,33 +62,31 @@ fn points_ascend_within_their_bars_and_labels_do_not_overlap() {
         .expect("reads and writes");
         verdicts[usize::from(judgement.verdict == Verdict::Yes)] += 1;
         let geometry = HistoryGeometry::new(&history, std::slice::from_ref(&judgement));
-        assert_eq!(
-            geometry.linearization_points[0].len(),
-            judgement.order.len(),
-            "seed {seed}"
-        );
+        let (bars, points) = bars_and_points(&geometry);
+        assert_eq!(points[0].len(), judgement.order.len(), "seed {seed}");
         let mut last = f32::MIN;
-        for point in &geometry.linearization_points[0] {
+        for point in &points[0] {
             let (x, y) = &point.at;
             let number = point.number;
-            let bar = geometry
-                .bars
+            let bar = bars
                 .iter()
                 .find(|bar| bar.operation == judgement.order[number - 1])
                 .expect("every operation has a bar");
             assert!(
-                *x > last && (bar.from..=bar.to).contains(x) && (bar.y..bar.y + ROW_PX).contains(y),
+                *x > last
+                    && (bar.from..=bar.to).contains(x)
+                    && (bar.y..bar.y + HISTORY_ROW_PX).contains(y),
                 "seed {seed}"
             );
             last = *x;
         }
-        for (n, a) in geometry.bars.iter().enumerate() {
+        for (n, a) in bars.iter().enumerate() {
             assert!(
                 a.to - a.from >= Font::SMALL.bold().width(&a.label),
                 "seed {seed}: {}",
                 a.label
             );
-            for b in geometry.bars[n + 1..].iter().filter(|b| b.y == a.y) {
+            for b in bars[n + 1..].iter().filter(|b| b.y == a.y) {
                 assert!(
                     a.to <= b.from || b.to <= a.from,
                     "seed {seed}: {} and {}",
@@ -152,12 +159,10 @@ fn a_wrapped_figure_labels_every_operation() {
             SearchLimits::default(),
         );
         let judgements = [judgement.expect("reads and writes")];
-        for preset in crate::FigurePreset::ALL.map(Some) {
-            let figure = HistoryFigure {
-                preset,
-                ..HistoryFigure::default()
-            }
-            .lay_out(&history, &judgements);
+        for preset in FigurePreset::ALL.map(Some) {
+            let mut options = HistoryFigure::default();
+            options.preset = preset;
+            let figure = options.lay_out(&history, &judgements);
             let drawn =
                 BTreeSet::from_iter(figure.scene.events.iter().map(|event| event.id as usize));
             assert_eq!(
@@ -165,7 +170,7 @@ fn a_wrapped_figure_labels_every_operation() {
                 judgements[0].operations.len(),
                 "{seed} {preset:?}"
             );
-            let mut texts = crate::sources::log::tests::separate_texts(&figure.scene);
+            let mut texts = separate_texts(&figure.scene);
             for label in drawn
                 .into_iter()
                 .map(|n| operation_label(&history.operations[n]))
