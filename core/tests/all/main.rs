@@ -19,6 +19,7 @@ mod debugger;
 mod diagram;
 mod exercise;
 mod explanations;
+mod explore;
 mod export;
 mod figures;
 mod file_kind;

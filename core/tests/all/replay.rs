@@ -1,6 +1,8 @@
 //! A scenario fully determines its run, seeking reaches any position, and interactive acts replay
 //! exactly.
 
+mod discarding;
+
 use crate::common::{
     ALL_FEATURES, TestRng, VisibleState, assert_same_trace, parse_scenario, random_action_json,
     random_scenario_json, scaled_cases, trace_lines, visible_state,

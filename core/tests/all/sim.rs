@@ -1,5 +1,6 @@
 //! Tests the simulator's semantics rule by rule, using a toy protocol.
 
+mod network;
 mod toy;
 
 use crate::common::{TestRng, parse_scenario, parsed_trace_lines, scaled_cases, trace_lines};

@@ -13,9 +13,10 @@ mod single_loss;
 pub mod systematic;
 mod variation;
 
+pub use adversary::{StartingPoint, run_with_adversary};
 pub use condition::{CONDITION_RULE_NAME, Condition};
 pub use coverage::Coverage;
-pub use limits::{Fault, Limits};
+pub use limits::{Fault, Limits, begins_fault};
 pub(crate) use search::has_same_processes;
 pub use search::{BATCH_SIZE, RunResult, Search};
 pub use variation::run_variation;
@@ -459,6 +460,3 @@ fn pick<T>(items: impl IntoIterator<Item = T>, rng: &mut Rng) -> Option<T> {
     let last = items.len().checked_sub(1)?;
     Some(items.swap_remove(rng.range(0, last as u64) as usize))
 }
-
-#[cfg(test)]
-mod tests;

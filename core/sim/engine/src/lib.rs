@@ -8,12 +8,9 @@
 //! This crate depends on no lab or view. Protocol-specific types stay behind
 //! [`DynProtocol`](lightcone_protocol::erased::DynProtocol) and
 //! [`DynState`](lightcone_protocol::erased::DynState).
-#![cfg_attr(
-    not(test),
-    deny(
-        clippy::float_arithmetic,
-        reason = "results must be the same on every platform"
-    )
+#![deny(
+    clippy::float_arithmetic,
+    reason = "results must be the same on every platform"
 )]
 
 mod compat;
@@ -29,9 +26,10 @@ mod sim;
 pub mod story;
 
 pub use lightcone_protocol::erased::HintedRecord;
+pub use network::{Network, SendResult};
 pub use run::{
     HintSource, MessageInTransit, NOT_SETTLED, Obstacle, PlayedOut, Run, ScenarioBuilder,
-    UncheckedReason, ViolationReport, WaitReason, is_ignored_request, raised_error, run,
-    state_machine, traffic_pattern, unchecked_reasons,
+    UncheckedReason, ViolationReport, WaitReason, is_ignored_request, play_in_batches,
+    raised_error, run, state_machine, traffic_pattern, unchecked_reasons, with_snapshot_interval,
 };
 pub use sim::RECORDS_MAX;

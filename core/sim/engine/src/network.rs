@@ -20,19 +20,19 @@ struct Link {
 
 /// What the network has decided about a message that was just sent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct SendResult {
-    pub(super) arrive_us: u64,
+pub struct SendResult {
+    pub arrive_us: u64,
     /// If set, the message is lost at this time and never arrives.
     pub(super) lost_us: Option<u64>,
     /// When a second copy arrives, if there is one.
-    pub(super) copy_us: Option<u64>,
+    pub copy_us: Option<u64>,
     /// Sequence number on its link, counted from 1.
     pub(super) sequence_number: u32,
 }
 
 /// All links and the current partition.
 #[derive(Clone, Debug)]
-pub(super) struct Network {
+pub struct Network {
     process_count: usize,
     default_settings: LinkSettings,
     links: Vec<Link>,
@@ -42,7 +42,7 @@ pub(super) struct Network {
 
 impl Network {
     /// A network in which every link follows one rule.
-    pub(super) fn new(processes: usize, settings: LinkSettings) -> Network {
+    pub fn new(processes: usize, settings: LinkSettings) -> Network {
         let mut network = Network {
             process_count: processes,
             default_settings: settings,
@@ -59,7 +59,7 @@ impl Network {
     }
 
     /// The overrides of one link.
-    pub(super) fn link_overrides(&self, from: usize, to: usize) -> LinkChange {
+    pub fn link_overrides(&self, from: usize, to: usize) -> LinkChange {
         self.links[from * self.process_count + to].overrides
     }
 
@@ -86,14 +86,14 @@ impl Network {
         }
     }
 
-    pub(super) fn change_link(&mut self, from: usize, to: usize, change: &LinkChange) {
+    pub fn change_link(&mut self, from: usize, to: usize, change: &LinkChange) {
         let link = &mut self.links[from * self.process_count + to];
         link.overrides = link.overrides.then(change);
         self.update_link_settings();
     }
 
     /// Partitions the network, given each process's group.
-    pub(super) fn partition(&mut self, groups: Vec<u16>) {
+    pub fn partition(&mut self, groups: Vec<u16>) {
         assert_eq!(
             groups.len(),
             self.process_count,
@@ -103,7 +103,7 @@ impl Network {
     }
 
     /// Ends the partition and unblocks all links. Returns false if there was nothing to heal.
-    pub(super) fn heal(&mut self) -> bool {
+    pub fn heal(&mut self) -> bool {
         let mut was_partitioned = self.groups.take().is_some();
         for link in &mut self.links {
             was_partitioned |= link.overrides.blocked == Some(true);
@@ -137,14 +137,14 @@ impl Network {
 
     /// Whether `from` can currently reach `to`.
     #[inline]
-    pub(super) fn is_reachable(&self, from: usize, to: usize) -> bool {
+    pub fn is_reachable(&self, from: usize, to: usize) -> bool {
         let same_side = self.groups.as_ref().is_none_or(|g| g[from] == g[to]);
         same_side && self.links[from * self.process_count + to].overrides.blocked != Some(true)
     }
 
     /// Decides the fate of a message sent now.
     #[inline]
-    pub(super) fn send(&mut self, seed: u64, from: usize, to: usize, now_us: u64) -> SendResult {
+    pub fn send(&mut self, seed: u64, from: usize, to: usize, now_us: u64) -> SendResult {
         let link = &mut self.links[from * self.process_count + to];
         link.message_count += 1;
         let n = link.message_count;
@@ -251,102 +251,5 @@ impl Network {
 
     pub(super) fn is_fifo(&self, from: usize, to: usize) -> bool {
         self.links[from * self.process_count + to].settings.fifo
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use lightcone_spec::Delay;
-
-    #[test]
-    fn a_fifo_link_keeps_order_and_another_does_not() {
-        let overtakes = |fifo| {
-            let settings = LinkSettings {
-                fifo,
-                duplicate_ppm: 300_000,
-                ..LinkSettings::default()
-            };
-            let mut network = Network::new(2, settings);
-            let mut last = 0;
-            let mut count = 0;
-            for i in 0..1000 {
-                let send_result = network.send(7, 0, 1, i * 1000);
-                count += u32::from(send_result.arrive_us < last);
-                last = last
-                    .max(send_result.copy_us.unwrap_or(0))
-                    .max(send_result.arrive_us);
-            }
-            count
-        };
-        assert_eq!(overtakes(true), 0);
-        assert!(overtakes(false) > 100);
-    }
-
-    #[test]
-    fn links_draw_their_delays_independently() {
-        let mut quiet = Network::new(3, LinkSettings::default());
-        let mut busy = quiet.clone();
-        busy.send(1, 2, 1, 0);
-        busy.send(1, 0, 2, 0);
-        assert_eq!(quiet.send(1, 0, 1, 5), busy.send(1, 0, 1, 5));
-    }
-
-    #[test]
-    fn a_reset_clears_old_overrides_and_applies_new_ones() {
-        let mut network = Network::new(2, LinkSettings::default());
-        let slow = LinkChange {
-            delay: Some(Delay::Constant(80_000)),
-            blocked: Some(true),
-            ..LinkChange::default()
-        };
-        network.change_link(0, 1, &slow);
-        network.change_link(
-            0,
-            1,
-            &LinkChange {
-                reset: true,
-                fifo: Some(true),
-                ..LinkChange::default()
-            },
-        );
-        assert_eq!(
-            network.link_overrides(0, 1),
-            LinkChange {
-                fifo: Some(true),
-                ..LinkChange::default()
-            }
-        );
-        assert!(network.is_reachable(0, 1));
-        network.change_link(
-            0,
-            1,
-            &LinkChange {
-                reset: true,
-                ..LinkChange::default()
-            },
-        );
-        assert_eq!(network.link_overrides(0, 1), LinkChange::default());
-    }
-
-    #[test]
-    fn partitions_and_blocked_links_cut_and_heal() {
-        let mut network = Network::new(3, LinkSettings::default());
-        assert!(!network.heal());
-        network.partition(vec![0, 0, 1]);
-        network.change_link(
-            0,
-            1,
-            &LinkChange {
-                blocked: Some(true),
-                ..LinkChange::default()
-            },
-        );
-        assert!(
-            !network.is_reachable(0, 1)
-                && network.is_reachable(1, 0)
-                && !network.is_reachable(2, 0)
-        );
-        assert!(network.heal() && network.is_reachable(0, 1) && network.is_reachable(2, 0));
     }
 }

@@ -20,8 +20,6 @@ mod labels;
 mod names;
 mod narration;
 mod play_out;
-#[cfg(test)]
-mod tests;
 mod traffic;
 mod unchecked;
 
@@ -47,9 +45,9 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// Initial number of records between snapshots. Replaying them takes well under a millisecond.
-const INITIAL_SNAPSHOT_INTERVAL: u32 = if cfg!(test) { 64 } else { 1024 };
+const INITIAL_SNAPSHOT_INTERVAL: u32 = 1024;
 /// Records per batch in [`Run::play`].
-const BATCH_RECORDS: u32 = if cfg!(test) { 90 } else { 65_536 };
+const BATCH_RECORDS: u32 = 65_536;
 /// Above this count, every other snapshot is dropped and their spacing doubles, which bounds their
 /// memory.
 const SNAPSHOTS_MAX: usize = 256;
@@ -209,17 +207,9 @@ impl Run {
     pub fn play<E>(
         &mut self,
         keep: u32,
-        mut on_batch: impl FnMut(&Run) -> Result<(), E>,
+        on_batch: impl FnMut(&Run) -> Result<(), E>,
     ) -> Result<(), E> {
-        self.space_out_snapshots(keep);
-        loop {
-            let finished = self.seek_time(self.scenario.until_us, BATCH_RECORDS);
-            on_batch(self)?;
-            if finished {
-                return Ok(());
-            }
-            self.discard_before(self.position().saturating_sub(keep));
-        }
+        play_in_batches(self, BATCH_RECORDS, keep, on_batch)
     }
 
     /// Moves the cursor to just after the first `position` records, clamped to the available range.
@@ -740,4 +730,30 @@ pub fn run(scenario: Scenario) -> Run {
     let mut run = Run::new(scenario);
     run.seek_time(until_us, NO_RECORD_LIMIT);
     run
+}
+
+/// Like [`Run::new`], with another initial number of records between snapshots.
+pub fn with_snapshot_interval(scenario: Scenario, records: u32) -> Run {
+    Run {
+        snapshot_interval: records,
+        ..Run::new(scenario)
+    }
+}
+
+/// Like [`Run::play`], with a given size of the batches.
+pub fn play_in_batches<E>(
+    run: &mut Run,
+    batch_records: u32,
+    keep: u32,
+    mut on_batch: impl FnMut(&Run) -> Result<(), E>,
+) -> Result<(), E> {
+    run.space_out_snapshots(keep);
+    loop {
+        let finished = run.seek_time(run.scenario.until_us, batch_records);
+        on_batch(run)?;
+        if finished {
+            return Ok(());
+        }
+        run.discard_before(run.position().saturating_sub(keep));
+    }
 }

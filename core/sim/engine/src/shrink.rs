@@ -15,12 +15,12 @@
 mod candidate;
 mod passes;
 mod retime;
-#[cfg(test)]
-mod tests;
+
+pub use candidate::{Candidate, CandidateResult};
 
 use crate::explore::{Condition, Limits, is_liveness_rule, make_self_contained};
 use crate::{Run, ViolationReport, run};
-use candidate::{Candidate, CandidateAction, CandidateResult, CountFrom, Trigger};
+use candidate::{CandidateAction, CountFrom, Trigger};
 use lightcone_base::format::identifier_to_words;
 use lightcone_scenario::{Scenario, TITLE_BYTES_MAX};
 use lightcone_trace::{ActionTime, RecordId};
@@ -32,7 +32,7 @@ const RETIME_BUDGET_DIVISOR: u32 = 10;
 /// After a violation, the run continues for a quarter of its length, and this much more.
 const SPARE_TIME_US: u64 = 100_000;
 /// Up to this many actions, individual requests are kept even if workloads would be shorter.
-const EXPANDED_ACTIONS_MAX: usize = 12;
+pub const EXPANDED_ACTIONS_MAX: usize = 12;
 /// A result with more actions gets another round, in which a single crash may replace all its
 /// faults.
 const SMALL_ACTIONS_MAX: usize = 8;

@@ -135,7 +135,7 @@ struct Adversary<'a> {
 }
 
 /// What a run begins with.
-pub(super) enum StartingPoint<'a> {
+pub enum StartingPoint<'a> {
     /// Random requests.
     Random,
     /// These requests, on a random network.
@@ -146,7 +146,7 @@ pub(super) enum StartingPoint<'a> {
 
 /// Plays a run against the adversary. Unless it continues a saved run, it is at least as long as
 /// `base`.
-pub(super) fn run_with_adversary(
+pub fn run_with_adversary(
     base: &Scenario,
     seed: u64,
     start: &StartingPoint<'_>,

@@ -241,7 +241,7 @@ impl Limits {
 }
 
 /// Whether an action is a fault, and not the end of one or a request.
-pub(super) fn begins_fault(action: &Action) -> bool {
+pub fn begins_fault(action: &Action) -> bool {
     matches!(
         action,
         Action::Crash(_)

@@ -8,8 +8,6 @@
 //! Time is frozen while messages are in transit, so no timer expires then. A violation is reported
 //! only if a replay on an ordinary network breaks the same rule.
 
-#[cfg(test)]
-mod tests;
 mod to_scenario;
 
 use super::{FailingRun, Fault, Limits, random_workload, without_chosen_order};
@@ -27,7 +25,7 @@ pub const DEFAULT_DEPTH: usize = 60;
 /// Maximum number of actions in the scenario: one bit each in a `u64`.
 pub const ACTIONS_MAX: usize = 64;
 /// Number of requests generated for a scenario without actions.
-const GENERATED_REQUESTS: usize = 4;
+pub const GENERATED_REQUESTS: usize = 4;
 /// Time span of the generated requests.
 const SPAN_US: u64 = 300_000;
 

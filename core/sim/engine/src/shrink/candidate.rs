@@ -58,16 +58,16 @@ pub(super) struct CandidateAction {
 
 /// A scenario that is being minimised.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Candidate {
+pub struct Candidate {
     /// Everything but the actions.
     pub(super) base: Scenario,
     pub(super) actions: Vec<CandidateAction>,
 }
 
 /// The result of playing a candidate.
-pub(super) struct CandidateResult {
+pub struct CandidateResult {
     /// The candidate as an ordinary scenario, ending at the violation or where settling begins.
-    pub(super) scenario: Scenario,
+    pub scenario: Scenario,
     /// The first watched violation.
     pub(super) violation: Option<ViolationReport>,
     /// Time of the violation, or else of the run's end.
@@ -82,7 +82,7 @@ pub(super) struct CandidateResult {
 
 impl Candidate {
     /// Converts a scenario to a candidate, looking up its anchor records in `run`.
-    pub(super) fn from_scenario(scenario: &Scenario, run: &Run) -> Candidate {
+    pub fn from_scenario(scenario: &Scenario, run: &Run) -> Candidate {
         let mut base = Scenario {
             acts: Vec::new(),
             steps: Vec::new(),
@@ -156,7 +156,7 @@ impl Candidate {
     /// Plays the candidate until a watched rule is violated or it ends. If `settle` is set and no
     /// rule was violated, it then settles the run. If the limits have a condition, that takes the
     /// place of the rules: the whole run is played, and it is not settled.
-    pub(super) fn run_until_violation(&self, settle: bool, limits: &Limits) -> CandidateResult {
+    pub fn run_until_violation(&self, settle: bool, limits: &Limits) -> CandidateResult {
         let mut run = self.start_run();
         self.run_with_anchored_actions(&mut run, limits);
         let mut scenario = run.scenario().clone();

@@ -1,10 +1,13 @@
-//! Tests of shrinking: over all switches of all labs.
+//! Shrinking a failing run, over all switches of all labs.
 
-use super::*;
-use crate::Run;
+use crate::common::{builtin_scenario, sampled_cases};
+use lightcone_engine::explore::Limits;
+use lightcone_engine::shrink::{
+    Candidate, DEFAULT_BUDGET, EXPANDED_ACTIONS_MAX, MinimisedRun, Pass, Shrinker, shrink,
+};
+use lightcone_engine::{Run, run};
 use lightcone_labs::{self as labs, LABS};
 use lightcone_scenario::Scenario;
-use lightcone_test_support::sampled_cases;
 use lightcone_trace::Action;
 
 /// Asserts that a minimised scenario, saved and reloaded, breaks the same rule at the same record.
@@ -18,23 +21,12 @@ fn assert_reproduces_violation(minimised: &MinimisedRun) {
     assert_eq!(again.violations().first(), Some(&minimised.violation));
 }
 
-/// The built-in scenario that shows what a switch does.
-fn builtin_scenario(lab: &'static dyn lightcone_protocol::Lab, id: &str) -> Scenario {
-    labs::parse(
-        &lab.spec()
-            .scenario(id)
-            .expect("a switch names a scenario")
-            .json(),
-    )
-    .expect("it is built in")
-}
-
 #[test]
 fn every_switch_scenario_shrinks_and_reproduces_its_violation() {
     let mut switch_count = 0;
     for lab in LABS {
         for switch in sampled_cases(lab.spec().switches) {
-            let scenario = builtin_scenario(*lab, switch.scenario);
+            let scenario = builtin_scenario(lab.spec().id, switch.scenario);
             let Some(minimised) = shrink(&scenario, 120) else {
                 panic!("{} breaks nothing", switch.name);
             };
@@ -77,7 +69,7 @@ fn shrinking_is_deterministic_and_shrinking_again_adds_nothing() {
         let Some(switch) = lab.spec().switches.first() else {
             continue;
         };
-        let scenario = builtin_scenario(*lab, switch.scenario);
+        let scenario = builtin_scenario(lab.spec().id, switch.scenario);
         let (a, b) = (
             shrink(&scenario, 200).expect("the scenario violates a rule"),
             shrink(&scenario, 200).expect("the scenario violates a rule"),
@@ -118,8 +110,11 @@ fn a_step_is_one_run() {
         .iter()
         .find(|lab| !lab.spec().switches.is_empty())
         .expect("some lab has a switch");
-    let mut shrinker = Shrinker::new(&builtin_scenario(*lab, lab.spec().switches[0].scenario), 40)
-        .expect("the scenario violates a rule");
+    let mut shrinker = Shrinker::new(
+        &builtin_scenario(lab.spec().id, lab.spec().switches[0].scenario),
+        40,
+    )
+    .expect("the scenario violates a rule");
     let mut steps = 0;
     while shrinker.step() {
         steps += 1;
@@ -147,8 +142,7 @@ fn chained_anchored_actions_keep_their_positions() {
 /// leader overwrites it.
 #[test]
 fn figure_8_shrinks_to_its_essential_steps_when_leader_completeness_is_watched() {
-    let lab = labs::find("raft-lock").expect("the lab");
-    let scenario = builtin_scenario(lab, "broken-figure-8");
+    let scenario = builtin_scenario("raft-lock", "broken-figure-8");
     let limits = Limits {
         watched: vec!["leader-completeness"],
         ..Limits::default()

@@ -1,19 +1,23 @@
-//! Tests that discarding old records does not change the rest of a run.
+//! Discarding old records does not change the rest of a run.
 
-use super::{Run, run};
-use crate::explore::random_scenario;
-use lightcone_labs::{self as labs, LABS};
+use crate::common::{parse_scenario, sampled_cases, scaled_cases};
+use lightcone_engine::explore::random_scenario;
+use lightcone_engine::{Run, play_in_batches, with_snapshot_interval};
+use lightcone_labs::LABS;
 use lightcone_scenario::Scenario;
 use lightcone_spec::Setup;
-use lightcone_test_support::{sampled_cases, scaled_cases};
 use std::convert::Infallible;
+
+/// Both are far smaller than usual, so that short runs discard records too.
+const SNAPSHOT_INTERVAL: u32 = 64;
+const BATCH_RECORDS: u32 = 90;
 
 /// Plays a scenario while discarding old records, and collects each record's line before it is
 /// discarded.
 fn play_discarding_records(scenario: Scenario, keep: u32) -> (Run, Vec<String>) {
-    let mut run = Run::new(scenario);
+    let mut run = with_snapshot_interval(scenario, SNAPSHOT_INTERVAL);
     let mut lines = Vec::new();
-    let Ok(()) = run.play(keep, |run| {
+    let Ok(()) = play_in_batches(&mut run, BATCH_RECORDS, keep, |run| {
         lines.extend((lines.len() as u32..run.position()).map(|id| run.json_line(id)));
         Ok::<(), Infallible>(())
     });
@@ -22,7 +26,8 @@ fn play_discarding_records(scenario: Scenario, keep: u32) -> (Run, Vec<String>) 
 }
 
 fn assert_discarding_changes_nothing(scenario: &Scenario, keep: u32) {
-    let mut full = run(scenario.clone());
+    let mut full = with_snapshot_interval(scenario.clone(), SNAPSHOT_INTERVAL);
+    full.seek_time(scenario.until_us, u32::MAX);
     let (mut trimmed, mut lines) = play_discarding_records(scenario.clone(), keep);
     let name = format!("{}, seed {}", scenario.lab.spec().id, scenario.seed);
     assert_eq!(full.settle(), trimmed.settle(), "{name}");
@@ -75,10 +80,7 @@ fn discarding_old_records_does_not_change_a_run() {
     let mut trimmed_runs = 0;
     for lab in LABS {
         for builtin in sampled_cases(lab.spec().scenarios) {
-            assert_discarding_changes_nothing(
-                &labs::parse(&builtin.json()).expect("a scenario"),
-                10,
-            );
+            assert_discarding_changes_nothing(&parse_scenario(&builtin.json()), 10);
         }
         for seed in 0..runs_per_lab {
             let scenario = random_scenario(*lab, &Setup::default(), seed);

@@ -1,8 +1,19 @@
-//! Tests of the search.
+//! The search for a run that violates a rule.
 
-use super::*;
+mod conditions;
+mod shrinking;
+mod systematic;
+
+use crate::common::{sampled_cases, scaled_cases};
+use lightcone_engine::explore::{
+    BATCH_SIZE, Fault, Limits, RunResult, Search, StartingPoint, begins_fault, random_scenario,
+    run_and_settle, run_with_adversary,
+};
+use lightcone_engine::{Run, run};
 use lightcone_labs::{self as labs, LABS};
-use lightcone_test_support::{sampled_cases, scaled_cases};
+use lightcone_scenario::Scenario;
+use lightcone_spec::{Delay, LinkChange, RuleKind, Setup};
+use lightcone_trace::Action;
 
 #[test]
 fn a_seed_always_makes_the_same_run_and_it_can_be_saved() {
@@ -33,12 +44,8 @@ fn an_adversarial_run_can_be_saved_and_replayed() {
     for lab in LABS {
         let base = Scenario::empty(*lab);
         for seed in 0..6 {
-            let original = adversary::run_with_adversary(
-                &base,
-                seed,
-                &adversary::StartingPoint::Random,
-                &Limits::default(),
-            );
+            let original =
+                run_with_adversary(&base, seed, &StartingPoint::Random, &Limits::default());
             let scenario = original.scenario().clone();
             actions += scenario
                 .acts
@@ -95,12 +102,7 @@ fn the_order_in_which_a_batch_is_made_does_not_matter() {
 
 #[test]
 fn a_search_keeps_to_its_limits() {
-    let count_faults = |s: &Scenario| {
-        s.acts
-            .iter()
-            .filter(|a| limits::begins_fault(&a.act))
-            .count()
-    };
+    let count_faults = |s: &Scenario| s.acts.iter().filter(|a| begins_fault(&a.act)).count();
     for lab in sampled_cases(LABS) {
         let mut crashes = 0;
         let only = |fault, most| Limits {
@@ -238,7 +240,7 @@ fn a_bug_that_needs_a_single_lost_message_is_found() {
             .scenario
             .acts
             .iter()
-            .filter(|a| limits::begins_fault(&a.act))
+            .filter(|a| begins_fault(&a.act))
             .count(),
         1
     );

@@ -1,14 +1,19 @@
-//! Tests of trying every order.
+//! Trying every order.
 
-use super::*;
+use crate::common::{parse_scenario, scaled_cases};
+use lightcone_engine::explore::systematic::{
+    ACTIONS_MAX, DEFAULT_DEPTH, GENERATED_REQUESTS, SearchStats, StepResult, SystematicSearch,
+};
+use lightcone_engine::explore::{FailingRun, Fault, Limits};
+use lightcone_engine::run;
 use lightcone_labs::{self as labs, LABS};
-use lightcone_test_support::scaled_cases;
+use lightcone_scenario::Scenario;
 
 fn scenario(lab: &str, setup: &str, actions: &str) -> Scenario {
     let text = format!(
         "{{\"format\":\"lightcone/1\",\"lab\":\"{lab}\",\"setup\":{{{setup}}},\"network\":{{\"delay_ms\":10}},\"acts\":[{actions}],\"until_ms\":500}}"
     );
-    labs::parse(&text).unwrap_or_else(|e| panic!("{e}"))
+    parse_scenario(&text)
 }
 
 fn request_json(at_ms: u32, node: &str, op: &str, args: &str) -> String {
