@@ -1,11 +1,10 @@
 //! Writes scenes as files. PNG and PDF use the bundled font.
 
-mod text_runs;
-
 use crate::option_parsers::{number, one_of};
 use crate::output::{is_stdout, write_file};
 use crate::terminal::{Context, Failure, bail, input_error, warn};
 use clap::builder::TypedValueParser;
+use lightcone_cli::text_runs;
 use lightcone_diagram::FigurePreset;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::svg::write_plain;

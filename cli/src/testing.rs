@@ -6,7 +6,9 @@ pub(crate) mod worker;
 use crate::input::read_text;
 use crate::terminal::{Context, Failure};
 use lightcone_base::decode::decode;
-use lightcone_grading::{FailingRun, TestReport, TestResult, TestStatus, list_tests};
+use lightcone_grading::{
+    FailingRun, TestReport, TestResult, TestStatus, format_points, list_tests,
+};
 use lightcone_guides::link_packing::{READ_CHARS_MAX, run_link};
 use lightcone_labs::PROGRAMMABLE;
 use std::io::Read;
@@ -46,15 +48,6 @@ pub(crate) fn read_program(reader: impl Read) -> Result<String, String> {
     Some(decode(&bytes)?.text)
         .filter(|text| text.len() as u64 <= PROGRAM_BYTES_MAX)
         .ok_or_else(too_large)
-}
-
-/// Whole points have no decimals, and a sum such as 0.1 + 0.2 has no rounding error.
-pub(crate) fn format_points(points: f64) -> String {
-    // Adding zero turns the -0 of an empty sum into 0.
-    format!("{:.6}", points + 0.0)
-        .trim_end_matches('0')
-        .trim_end_matches('.')
-        .into()
 }
 
 /// Such as "2 of 3 points".
@@ -174,12 +167,4 @@ pub(crate) fn safe_file_stem(text: &str) -> String {
     } else {
         stem.into()
     }
-}
-
-#[test]
-fn points_are_written_briefly() {
-    assert_eq!(
-        [0.0, -0.0, 10.0, 2.5, 0.1 + 0.2].map(format_points),
-        ["0", "0", "10", "2.5", "0.3"]
-    );
 }

@@ -39,10 +39,10 @@ fn help_template(parser: &Command, groups: &[CommandGroup]) -> String {
     let mut template = String::from("{about}\n{usage-heading} {usage} [OPTIONS]");
     for CommandGroup { heading, commands } in groups {
         template += &format!("\n{style}{heading}:{style:#}");
-        for command in commands
-            .iter()
-            .filter_map(|name| parser.find_subcommand(name))
-        {
+        for name in *commands {
+            let command = parser
+                .find_subcommand(name)
+                .expect("a group lists only commands");
             let about = command.get_about().unwrap_or_default();
             template += &format!("\n  {BOLD}{:<14}{BOLD:#}{about}", command.get_name());
         }

@@ -1,6 +1,8 @@
 //! What people expect of any command line: help, suggestions, getopt's rules, `-` and pipes.
 
-use crate::common::{lightcone, lightcone_command, stderr, stdout, temp_file, temp_folder};
+use crate::common::{
+    lightcone, lightcone_command, stderr, stdout, stdout_json, temp_file, temp_folder,
+};
 use serde_json::Value;
 use std::process::Output;
 
@@ -64,6 +66,52 @@ fn the_help_fits_one_screen_and_every_command_has_help_and_a_man_page() {
             script.contains("until-ms") && script.contains("cas-register"),
             "{shell}"
         );
+    }
+}
+
+#[test]
+fn the_help_lists_every_command_once() {
+    let help = run_successfully("--help", "");
+    let grouped = help
+        .lines()
+        .filter_map(|line| line.strip_prefix("  ")?.split(' ').next());
+    // The help must fit on one screen, so its footer names this command.
+    let listed = grouped.chain(["licences"]);
+    let man_page = run_successfully("man", "").replace("\\-", "-");
+    let commands = man_page
+        .lines()
+        .filter_map(|line| line.strip_prefix("lightcone-")?.strip_suffix("(1)"));
+    assert_eq!(Vec::from_iter(listed), Vec::from_iter(commands));
+}
+
+#[test]
+fn the_logical_axis_has_two_names() {
+    let work = String::from_iter((2..=8).map(|n| format!("a {{\"a\":{n}}}\nwork\n")));
+    let log = temp_file("idle.log", &format!("{LOG}{work}"));
+    // Only the other axes have times, or a gap for events without messages.
+    for (command, other_axes_text) in [
+        ("render vector-clocks/textbook", " ms</text>"),
+        ("import FILE", " events</text>"),
+    ] {
+        let svg = |axis| run_successfully(&format!("{command} -o - --axis {axis}"), &log);
+        let logical = svg("logical");
+        assert_eq!(svg("order"), logical);
+        assert!(!logical.contains(other_axes_text), "{logical}");
+        assert!(svg("story").contains(other_axes_text), "{command}");
+    }
+}
+
+#[test]
+fn the_fault_limit_has_two_names_and_the_help_shows_both() {
+    let help = run_successfully("explore -h", "");
+    let one_message = r#"{"format":"lightcone/1","lab":"vector-clocks","acts":[
+        {"at_ms":1,"act":{"request":{"node":"P1","op":"send","args":{"to":"P2"}}}}]}"#;
+    let scenario = temp_file("one-message.json", one_message);
+    for option in ["--max-faults", "--most-faults"] {
+        let output = run_line(&format!("explore FILE --systematic {option} 2"), &scenario);
+        // The request, the arrival and two faults.
+        assert_eq!(stdout_json(&output)["longest"], 4, "{option}");
+        assert!(help.contains(option), "{help}");
     }
 }
 

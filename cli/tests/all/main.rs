@@ -20,6 +20,7 @@ mod import_figure;
 mod interrupt;
 mod maelstrom;
 mod memory_trace;
+mod name_encodings;
 #[cfg(feature = "python")]
 mod program_measures;
 mod programming_task;
@@ -36,6 +37,7 @@ mod submissions;
 mod terminal;
 #[cfg(feature = "python")]
 mod testing;
+mod text_runs;
 mod user_names;
 #[cfg(feature = "python")]
 mod watchdog;

@@ -76,6 +76,35 @@ fn every_student_is_mentioned_once_in_an_archive_and_in_its_folder() {
 }
 
 #[test]
+#[ignore = "long: cargo xtask test runs it"]
+fn students_without_a_program_are_found_at_any_depth() {
+    let archive = temp_path("depths.zip");
+    let tests = temp_file("depths-tests.py", TESTS);
+    for (paths, expected) in [
+        ("al/a.py al/r.pdf bo/r.pdf bo/s.pdf", "bo"),
+        ("index.html w/x/al.py w/x/bo.pdf", "index.html w/x/bo.pdf"),
+        (
+            "g/al/src/a.py g/al/docs/r.pdf g/bo/r.pdf h/cy.py h/di.py h/ed.rar",
+            "g/bo h/ed.rar",
+        ),
+        (
+            "g/a_assignsubmission_file/a.py g/a_assignsubmission_text/t \
+             h/b_assignsubmission_file/r",
+            "h/b_assignsubmission_file",
+        ),
+    ] {
+        let files = Vec::from_iter(paths.split(' ').map(|path| (path, PROGRAM)));
+        fs::write(&archive, zip_archive(&files)).expect("the folder is writable");
+        let (_, warnings) = grade(&archive, "--tests", Path::new(&tests));
+        let skipped = warnings.lines().filter_map(|line| {
+            line.strip_prefix("lightcone: ")?
+                .strip_suffix(": skipped, because there is no Python program here")
+        });
+        assert_eq!(Vec::from_iter(skipped).join(" "), expected);
+    }
+}
+
+#[test]
 #[ignore = "reads the data beside the project"]
 fn names_and_hyperlinks_written_by_other_programs_are_read() {
     let folder = shared_data("faults");

@@ -1,6 +1,7 @@
 //! `lightcone test` and `lightcone grade --tests`.
 
 use crate::common::{lightcone_command, stderr, stdout, stdout_json, temp_path, zip_archive};
+use lightcone_grading::format_points;
 use lightcone_guides::link_packing::unpack;
 use serde_json::{Value, json};
 use std::fs;
@@ -414,5 +415,13 @@ fn a_download_is_read_without_unpacking_it() {
     assert_contains(
         &stderr(&folder.run("grade cut.zip --tests tests.py", 2)),
         &["cut.zip: it is not a ZIP archive"],
+    );
+}
+
+#[test]
+fn points_are_written_briefly() {
+    assert_eq!(
+        [0.0, -0.0, 10.0, 2.5, 0.1 + 0.2].map(format_points),
+        ["0", "0", "10", "2.5", "0.3"]
     );
 }

@@ -176,27 +176,3 @@ fn wrapping_folders(mut paths: Vec<&str>) -> Vec<&str> {
         .take_while(|folder| paths.iter().all(|path| is_in(path, folder)))
         .collect()
 }
-
-#[test]
-fn students_without_a_program_are_found_at_any_depth() {
-    for (paths, expected) in [
-        ("al/a.py al/r.pdf bo/r.pdf bo/s.pdf", "bo"),
-        ("index.html w/x/al.py w/x/bo.pdf", "index.html w/x/bo.pdf"),
-        (
-            "g/al/src/a.py g/al/docs/r.pdf g/bo/r.pdf h/cy.py h/di.py h/ed.rar",
-            "g/bo h/ed.rar",
-        ),
-        (
-            "g/a_assignsubmission_file/a.py g/a_assignsubmission_text/t \
-             h/b_assignsubmission_file/r",
-            "h/b_assignsubmission_file",
-        ),
-    ] {
-        let (programs, others): (Vec<&str>, Vec<&str>) =
-            paths.split(' ').partition(|path| path.ends_with(".py"));
-        assert_eq!(
-            Vec::from_iter(without_program(&programs, &others)).join(" "),
-            expected
-        );
-    }
-}

@@ -1,10 +1,10 @@
 //! The results of `test` for other programs. `site` is the address of the page, for links that
 //! replay failures.
 
-use crate::testing::{Verdict, failing_run, format_points, format_total, paragraphs, replay_link};
+use crate::testing::{Verdict, failing_run, format_total, paragraphs, replay_link};
 use lightcone_base::json::{JsonObject, quote};
 use lightcone_diagram::svg::escape;
-use lightcone_grading::{TestReport, TestResult, TestStatus};
+use lightcone_grading::{TestReport, TestResult, TestStatus, format_points};
 
 fn link(test: &TestResult, site: Option<&str>) -> Option<String> {
     replay_link(site?, failing_run(test)?)

@@ -10,7 +10,7 @@
 mod failure;
 mod report;
 
-pub use report::{FailingRun, NOT_CHECKED_NOTE, TestReport, TestResult, TestStatus};
+pub use report::{FailingRun, NOT_CHECKED_NOTE, TestReport, TestResult, TestStatus, format_points};
 
 use lightcone_base::format::identifier_to_words;
 use lightcone_engine::Run;

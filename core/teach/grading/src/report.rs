@@ -92,6 +92,15 @@ fn total(points: impl Iterator<Item = f64>) -> f64 {
     (points.fold(0.0, |sum, points| sum + points) * 1e6).round() / 1e6
 }
 
+/// Whole points have no decimals, and a sum such as 0.1 + 0.2 has no rounding error.
+pub fn format_points(points: f64) -> String {
+    // Adding zero turns the -0 of an empty sum into 0.
+    format!("{:.6}", points + 0.0)
+        .trim_end_matches('0')
+        .trim_end_matches('.')
+        .into()
+}
+
 impl TestReport {
     pub fn points(&self) -> f64 {
         total(self.tests.iter().map(TestResult::points))

@@ -10,7 +10,7 @@ use unicode_script::{Script, UnicodeScript};
 use unicode_segmentation::UnicodeSegmentation;
 
 /// `measure` gives the width of the only text in an SVG.
-pub(super) fn split_texts(svg: &str, measure: &dyn Fn(&str) -> Option<f32>) -> Option<String> {
+pub fn split_texts(svg: &str, measure: &dyn Fn(&str) -> Option<f32>) -> Option<String> {
     let document = Document::parse(svg).ok()?;
     let mut out = String::new();
     let mut copied = 0;
@@ -83,7 +83,7 @@ fn attributes(element: Node<'_, '_>, omitted: &[&str]) -> String {
 
 /// Each symbol is a run too. Right-to-left text stays whole with its numbers and symbols, because
 /// usvg reorders them.
-fn runs(text: &str) -> Vec<&str> {
+pub fn runs(text: &str) -> Vec<&str> {
     let mut runs = Vec::new();
     let mut start = 0;
     let mut current = Script::Latin;
@@ -107,24 +107,4 @@ fn runs(text: &str) -> Vec<&str> {
     }
     runs.push(&text[start..]);
     runs
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_run_has_one_script_or_one_symbol() {
-        assert_eq!(runs("put किताब, Zoë"), ["put ", "किताब", ", Zoë"]);
-        assert_eq!(runs("✅👩‍💻"), ["✅", "👩‍💻"]);
-        assert_eq!(runs("to שלום 12 עולם x"), ["to ", "שלום 12 עולם ", "x"]);
-    }
-
-    #[test]
-    fn a_split_text_keeps_its_centre_and_stays_text() {
-        let svg = r#"<svg><text x="50" y="9" text-anchor="middle">&lt;я</text><text x="1" y="2">a b</text></svg>"#;
-        let split = split_texts(svg, &|_| Some(20.0)).expect("the SVG is valid");
-        let end = r#"x="40" y="9"><tspan y="9">&lt;</tspan><tspan y="9">я</tspan></text><text x="1" y="2">a b</text></svg>"#;
-        assert!(split.ends_with(end), "{split}");
-    }
 }

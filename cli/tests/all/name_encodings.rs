@@ -1,0 +1,94 @@
+//! `lightcone grade` decodes the names in archives that are not in UTF-8.
+
+use crate::common::{lightcone_command, stderr, stdout, temp_path};
+use encoding_rs::WINDOWS_1252;
+use lightcone_base::table::read_csv;
+use std::fs;
+use yore::CodePage;
+use yore::code_pages::{CP737, CP850, CP852, CP857};
+
+const ASSIGNMENT: &str = "---\ntitle: T\nkind: assignment\n---\n## Crash\n```do\nload vector-clocks/textbook\n```\n\
+    ```check\nuntil: where 1 down\nallow: crash\nshow: act crash P1\n```\n";
+
+/// A ZIP archive with one empty file.
+fn archive_with(name: &[u8]) -> Result<Vec<u8>, rawzip::Error> {
+    let mut archive = rawzip::ZipArchiveWriter::new(Vec::new());
+    let (mut entry, config) = archive
+        .new_file(rawzip::path::EntryPath::verbatim(name))
+        .start()?;
+    let (_, descriptor) = config.wrap(&mut entry).finish()?;
+    entry.finish(descriptor)?;
+    archive.finish()
+}
+
+/// Checks each name alone, and all of them as one class. Each gets an archive, because that is what
+/// an encoding is guessed for.
+fn assert_decoded(folder: &str, names: &str, encode: impl Fn(&str) -> Vec<u8>) {
+    let folder = temp_path(folder);
+    let _ = fs::remove_dir_all(&folder);
+    fs::create_dir(&folder).expect("the temporary folder is writable");
+    fs::write(folder.join("assignment.md"), ASSIGNMENT).expect("the folder is writable");
+    let mut expected = vec!["File".to_string()];
+    for (n, name) in names.split(", ").chain([names]).enumerate() {
+        let archive = archive_with(&encode(name)).expect("writing to memory cannot fail");
+        fs::write(folder.join(format!("{n:02}.zip")), archive).expect("the folder is writable");
+        expected.push(format!("{n:02}.zip/{name}"));
+    }
+    let output = lightcone_command()
+        .arg("grade")
+        .arg(folder)
+        .args(["-o", "-"])
+        .output()
+        .expect("it starts");
+    assert!(output.status.success(), "{}", stderr(&output));
+    let table = stdout(&output);
+    let rows = read_csv(&table, b',');
+    assert_eq!(
+        Vec::from_iter(rows.iter().map(|row| row.cells[3].as_str())),
+        expected
+    );
+}
+
+#[test]
+fn names_in_dos_code_pages_are_decoded() {
+    let classes: [(&dyn CodePage, &str); 4] = [
+        (
+            &CP850,
+            "Müller/Möller.py, Søren/João.py, Weiß/a.py, Weiß/Jääskeläinen.py, Çelik, Émile, \
+             Óscar, Ødegaard, Øystein Håland, Inês Simões, Corrêa, Niccolò Calì, MUÑOZ, Loïc, \
+             Þórður, Tõnu, geändert, Mª José, 1º trabalho, Exercício nº 2, Lê",
+        ),
+        (
+            &CP852,
+            "Michał Wójcik/zadanie.py, Łukasz Nowak, Kamińska, Dąbrowski, Wiśniewska, Paweł, \
+             Małgorzata Woźniak, Jędrzej Żak, Grażyna, Kozłowski/ćwiczenie.py, DĄBROWSKA GRAŻYNA, \
+             Tomáš Černý, Petrović, Szűcs Gábor",
+        ),
+        (
+            &CP857,
+            "Ayşe Yılmaz/ödev.py, İbrahim Öztürk, Çağla Doğan, Barış Şahin, Yıldırım, Aydın, \
+             Oğuz Kılıç, Gülşen, ALİ ERDOĞAN",
+        ),
+        (
+            &CP737,
+            "Γιώργος Παπαδόπουλος/εργασία.py, Μαρία Οικονόμου, Ελένη Βλάχου, Άννα Παππά, \
+             Νίκος/lock.py, ΔΗΜΗΤΡΗΣ ΓΕΩΡΓΙΟΥ",
+        ),
+    ];
+    for (page, names) in classes {
+        assert_decoded("dos", names, |name| page.encode_lossy(name, b'?').into());
+    }
+}
+
+#[test]
+fn names_in_other_encodings_are_decoded() {
+    for (encoding, names) in [
+        (WINDOWS_1252, "Müller/José.py, Møller, Anaïs"),
+        (encoding_rs::IBM866, "Иванова Мария/lock.py, Денис Кравчук"),
+        (encoding_rs::SHIFT_JIS, "田中太郎/課題.py"),
+        (encoding_rs::GBK, "王小明/作业.py"),
+        (encoding_rs::EUC_KR, "김민준/과제.py"),
+    ] {
+        assert_decoded("other", names, |name| encoding.encode(name).0.into());
+    }
+}
