@@ -1,7 +1,7 @@
 //! The whole state of the page.
 //!
 //! [`Page::update`] takes a [`Message`], such as a command or a key, and passes it to the
-//! controller of its feature. Components read the page, and never change it. `window.lightcone`
+//! handler of its feature. Components read the page, and never change it. `window.lightcone`
 //! changes the session directly, and then sends [`Message::ChangedByScript`].
 
 mod animation_frame;

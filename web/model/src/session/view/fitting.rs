@@ -22,11 +22,9 @@ impl Session {
             length_px: self.view.viewport.width_px(),
             axis: self.view.viewport.axis(),
 
-            clocks: self.view.detail.clock_labels(),
-            is_summary: self.view.detail.is_summary(),
             level: self.effective_detail(),
             is_comparing: self.document.comparison().is_some(),
-            hidden_kinds: self.view.detail.hidden_kinds().to_vec(),
+            detail: self.view.detail.clone(),
             lanes: self.view.lane_settings.clone(),
             expanded_gaps: self.index().expanded_gaps().collect(),
         }

@@ -1,8 +1,7 @@
 //! Fits the diagram to a short run before it plays, so that its lanes and its axis stay still.
 
-use crate::session::{LaneSettings, ScenarioCacheKey};
+use crate::session::{DetailSettings, LaneSettings, ScenarioCacheKey};
 use lightcone_diagram::{Axis, DetailLevel, Framing};
-use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 
 /// Everything that a framing depends on.
@@ -17,11 +16,10 @@ pub(super) struct FramingKey {
     pub may_use_timeline: bool,
     pub length_px: f64,
     pub axis: Axis,
-    pub clocks: ClockLabels,
-    pub is_summary: bool,
+    /// The level that is drawn, which a tool may choose instead of the user.
     pub level: DetailLevel,
     pub is_comparing: bool,
-    pub hidden_kinds: Vec<&'static str>,
+    pub detail: DetailSettings,
     pub lanes: LaneSettings,
     pub expanded_gaps: Vec<u64>,
 }
