@@ -25,8 +25,7 @@ test("each lab opens with its description, its view and its actions on the scree
 });
 
 test('the ring and the tools get the room that they need', async ({ page }) => {
-  // In a lower window, the panes give way to this run's five lanes.
-  await page.setViewportSize({ width: 1366, height: 680 });
+  await page.setViewportSize({ width: 1366, height: 650 });
   await start(page, '#lab=queue&scenario=intro');
   await toEnd(page);
   expect((await (await showView(page, 'Ring')).boundingBox())?.height).toBeGreaterThanOrEqual(215);
