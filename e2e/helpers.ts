@@ -3,6 +3,7 @@ import type { CDPSession, Download, Locator, Page } from '@playwright/test';
 import { readFile } from 'node:fs/promises';
 import { expect } from './fixtures.ts';
 import { button, chooseExport, expandSection, headerCommand } from './screen.ts';
+import { openLink } from './shelf.ts';
 
 /** The fields of a trace record that tests use. */
 export interface TraceRecord {
@@ -69,7 +70,7 @@ export function isSmall(page: Page): boolean {
 
 /** Opens a link, or else the default scenario, and waits for the simulator. */
 export async function start(page: Page, hash = ''): Promise<void> {
-  await page.goto(`./${hash || '#lab=vector-clocks'}`);
+  await openLink(page, hash || '#lab=vector-clocks');
   await ready(page);
   await expect(page.locator('.page.start')).toHaveCount(0);
 }

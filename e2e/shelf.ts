@@ -1,10 +1,11 @@
 // A pool of browser windows. Opening a window and compiling the wasm takes longer than most tests, so a window is
-// reused if a test has changed nothing but its storage.
+// reused if a test has changed nothing but its storage. It also keeps the loaded page if it can, and `openLink` then mounts a
+// new app in it. A test of loading calls `page.goto` itself, or one of the `LASTING` methods first.
 import type { Browser, BrowserContext, Page } from '@playwright/test';
 
 /** Methods whose effects survive navigation. Calling one prevents reuse. */
 const LASTING = {
-  page: ['addInitScript', 'emulateMedia', 'exposeBinding', 'exposeFunction', 'on', 'once', 'route', 'setExtraHTTPHeaders'],
+  page: ['addInitScript', 'addScriptTag', 'emulateMedia', 'exposeBinding', 'exposeFunction', 'on', 'once', 'route', 'setExtraHTTPHeaders'],
   context: ['addCookies', 'addInitScript', 'exposeBinding', 'exposeFunction', 'grantPermissions', 'newPage', 'route', 'setOffline'],
 } as const;
 
@@ -14,6 +15,24 @@ interface Kept {
   page: Page;
   /** Whether one of the `LASTING` methods was called. */
   isSpent: boolean;
+}
+
+/** The address of a page that is loaded, but has no app. `page.goto` does not take it for the page's own. */
+const IDLE = 'idle';
+
+const windows = new WeakMap<Page, Kept>();
+
+/** Opens the page with a fragment, as a first visit would. */
+export async function openLink(page: Page, fragment: string): Promise<void> {
+  const isIdle = page.url().endsWith(`/${IDLE}`) && windows.get(page)?.isSpent === false;
+  if (!isIdle || !fragment.startsWith('#')) {
+    await page.goto(`./${fragment}`);
+    return;
+  }
+  await page.evaluate((fragment) => {
+    history.replaceState(null, '', `./${fragment}`);
+    dispatchEvent(new Event('lightcone-mount'));
+  }, fragment);
 }
 
 /** A worker's idle windows, keyed by their options. */
@@ -36,8 +55,33 @@ export class Shelf {
   }
 }
 
-/** Clears storage and leaves the page. Returns false if storage is not accessible. */
+/** Removes the app and its storage from a loaded page. Returns false if the page has other state. */
+async function unmounts(page: Page): Promise<boolean> {
+  if (page.workers().length > 0) return false;
+  return page.evaluate(async (idle) => {
+    const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+    const isFirstVisit = navigation?.type === 'navigate' && !new URL(navigation.name).search;
+    const hasPython = performance.getEntriesByType('resource').some(({ name }) => /\/recordings\/|python.*\.wasm/.test(name));
+    const isRunning = !!window.lightcone?.version && !!document.querySelector('#app > *') && !!document.querySelector('#failed[hidden]');
+    // Some tests replace these to simulate a failure, or to control time.
+    const replaceable = [Storage.prototype.setItem, Element.prototype.setAttribute, requestAnimationFrame];
+    const isPatched = replaceable.some((call) => !String(call).includes('[native code]')) || Object.hasOwn(navigator, 'clipboard');
+    if (!isFirstVisit || hasPython || !isRunning || isPatched) return false;
+
+    dispatchEvent(new Event('lightcone-unmount'));
+    while (document.querySelector('#app > *')) await new Promise((done) => setTimeout(done));
+    Reflect.deleteProperty(window, 'lightcone');
+    for (const storage of [localStorage, sessionStorage]) storage.clear();
+    history.pushState(null, '', idle);
+    scrollTo(0, 0);
+    return true;
+  }, IDLE);
+}
+
+/** Clears storage, and unmounts the app or leaves the page. Returns false if storage is not accessible. */
 async function forgets(page: Page): Promise<boolean> {
+  await page.mouse.move(0, 0);
+  if (page.url().endsWith(`/${IDLE}`) || (await unmounts(page).catch(() => false))) return true;
   const cleared = await page
     .evaluate(() => {
       for (const storage of [localStorage, sessionStorage]) storage.clear();
@@ -46,7 +90,6 @@ async function forgets(page: Page): Promise<boolean> {
     })
     .then(() => true, () => false);
   if (!cleared) return false;
-  await page.mouse.move(0, 0);
   await page.goto('about:blank');
   return true;
 }
@@ -64,6 +107,7 @@ async function open(browser: Browser): Promise<Kept> {
       };
     }
   };
+  windows.set(kept.page, kept);
   watch(kept.page, LASTING.page);
   watch(context, LASTING.context);
   return kept;

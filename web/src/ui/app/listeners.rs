@@ -21,6 +21,14 @@ const HIDDEN_TAB_INTERVAL_MS: u32 = 250;
 const CANNOT_PRINT_HTML: &str =
     "<p>A part of Lightcone could not be downloaded. Check your connection, and print again.</p>";
 
+/// The listeners that need no app. Call this first, so that a group of controls gets its keys
+/// before the page's shortcuts do.
+pub(super) fn install_for_document() {
+    hide_cut_lines_after_scrolling();
+    platform::install_focus_groups();
+    platform::install_focus_recovery();
+}
+
 pub(super) fn install(app: &App, link: &Scope<App>) {
     let sender = |message: fn() -> Message| {
         let link = link.clone();
@@ -61,12 +69,9 @@ pub(super) fn install(app: &App, link: &Scope<App>) {
     }));
     Interval::new(HIDDEN_TAB_INTERVAL_MS, sender(|| Message::HiddenTabTick)).forget();
 
-    hide_cut_lines_after_scrolling();
-    platform::install_focus_groups();
     install_key_listener(link.clone());
     install_paste_listener(link.callback(|message: Message| message));
     install_print_listeners(&app.page, link.clone());
-    platform::install_focus_recovery();
     platform::install_api(
         &app.page.store,
         sender(|| Message::ChangedByScript),

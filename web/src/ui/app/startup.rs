@@ -1,11 +1,14 @@
 //! Downloads what the address needs, and then starts the app.
 
-use super::App;
 use super::browser::Browser;
+use super::{App, listeners};
 use crate::platform;
 use lightcone_labs::BUILT_IN;
 use lightcone_model::page::parts::{self, Part};
 use lightcone_model::persistence::share_link::Link;
+use std::cell::Cell;
+use std::rc::Rc;
+use web_sys::Event;
 use yew::Callback;
 
 pub(crate) async fn start() {
@@ -20,7 +23,24 @@ pub(crate) async fn start() {
         }
     }
     platform::clear_loading_screen();
-    yew::Renderer::<App>::with_root(platform::app_root()).render();
+    listeners::install_for_document();
+    mount();
+}
+
+/// The browser tests unmount the app and mount a new one, which is many times faster than loading
+/// the page again.
+fn mount() {
+    let render = || yew::Renderer::<App>::with_root(platform::app_root()).render();
+    let mounted = Rc::new(Cell::new(Some(render())));
+    let to_unmount = Rc::clone(&mounted);
+    platform::add_window_listener("lightcone-unmount", move |_: Event| {
+        if let Some(app) = to_unmount.take() {
+            app.destroy();
+        }
+    });
+    platform::add_window_listener("lightcone-mount", move |_: Event| {
+        mounted.set(Some(mounted.take().unwrap_or_else(render)));
+    });
 }
 
 /// Returns whether the app can start.
