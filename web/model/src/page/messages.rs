@@ -111,21 +111,7 @@ impl Page {
             .map(|budget_ms| self.platform.limit_program_time(budget_ms));
 
         match message {
-            Message::Frame(ms) => {
-                let records = self.store.read().document.record_ids_cache_key();
-                let is_render_due = self.on_animation_frame(ms) | self.canvases.take_resized();
-                // Without playback, only the scene has changed, which the overlays follow.
-                if is_render_due && !self.store.read().player.playback.is_playing() {
-                    self.store.mark_changed();
-                }
-                if let Some(is_due) = self.throttle.take_deferred_render() {
-                    self.platform.request_frame();
-                    return is_due;
-                }
-                // A frame can finish a rebuild. The controls then need the new run's identity.
-                return is_render_due
-                    || records != self.store.read().document.record_ids_cache_key();
-            }
+            Message::Frame(ms) => return self.on_frame(ms),
             Message::HiddenTabTick => {
                 if self.is_live_run_suspended() {
                     self.throttle.restart_clock();
@@ -218,6 +204,22 @@ impl Page {
 
         self.after_change();
         !self.throttle.is_render_deferred()
+    }
+
+    /// Returns whether the panels must render again.
+    fn on_frame(&mut self, ms: f64) -> bool {
+        let records = self.store.read().document.record_ids_cache_key();
+        let is_render_due = self.on_animation_frame(ms) | self.canvases.take_resized();
+        // Without playback, only the scene has changed, which the overlays follow.
+        if is_render_due && !self.store.read().player.playback.is_playing() {
+            self.store.mark_changed();
+        }
+        if let Some(is_due) = self.throttle.take_deferred_render() {
+            self.platform.request_frame();
+            return is_due;
+        }
+        // A frame can finish a rebuild. The controls then need the new run's identity.
+        return is_render_due || records != self.store.read().document.record_ids_cache_key();
     }
 
     /// Brings the page up to date after a message that may have changed the run.
