@@ -185,6 +185,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("hold-back-queues", "Hold-back queues"),
         ("deliveries", "Deliveries"),
         ("accounts", "Accounts"),
+        ("message-counts", "Message counts"),
     ];
     profile.phrases = lightcone_lab_common::peers::PHRASES;
     profile.process_nouns = &[("process|node", "P")];

@@ -62,7 +62,6 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("queues-and-lag", "Queues and lag"),
         ("brokers", "Brokers"),
         ("deliveries", "Deliveries"),
-        ("timing", "Timing"),
     ];
     profile.delivery_message = Some(DELIVERY_MESSAGE);
     profile.phrases = PHRASES;

@@ -58,6 +58,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("votes", "Votes"),
         ("failure-detector", "Failure detector"),
         ("votes-and-logs", "Votes and logs"),
+        ("configurations", "Configurations"),
     ];
     profile.phrases = PHRASES;
     profile.process_nouns = &[("n|node", "S"), ("c|", "client_")];
