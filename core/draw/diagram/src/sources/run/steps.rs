@@ -130,7 +130,16 @@ impl RunRow<'_> {
     /// and would look like a Lamport clock. Only a figure puts the name before an author's sentence.
     fn steps_name_events(&self) -> bool {
         let mut events = self.view.excerpt.events.iter();
-        self.index.hints.run.features_clocks
+        // Only its number could point at a step that happens on no lane, such as a partition.
+        let needs_number = |event: &KeyEvent| {
+            let record = (event.id < self.trace.len()).then(|| self.trace.record(event.id));
+            event.step.figure
+                && record.is_some_and(|record| {
+                    matches!(record.kind, RecordKind::Partition | RecordKind::Heal)
+                })
+        };
+        !events.clone().any(needs_number)
+            && self.index.hints.run.features_clocks
             && self.view.folded
             && (self.view.labels != ClockLabels::None || self.run.has_event_names())
             && events.any(|event| event.drawn_name(self.run, self.index).is_some())
