@@ -108,3 +108,36 @@ test('one click makes a pane the main picture', { tag: '@phone' }, async ({ page
   await button(page, /^Shrink /).click();
   await expect.poll(isLarger).toBe(false);
 });
+
+test('a live diagram that has moved its pixels looks like one that is painted anew', async ({ page }) => {
+  await start(page, `${CARD}&live=requests&pace=4`);
+  const context = await page.locator('#diagram').evaluateHandle((canvas: HTMLCanvasElement) => canvas.getContext('2d')!);
+  const calls = await context.evaluateHandle((context) => {
+    const counts = { drawImage: 0, fillRect: 0 };
+    for (const name of ['drawImage', 'fillRect'] as const) {
+      const real = context[name].bind(context) as (...all: unknown[]) => void;
+      context[name] = (...all: unknown[]) => {
+        counts[name]++;
+        real(...all);
+      };
+    }
+    return counts;
+  });
+  const pixels = () => context.evaluateHandle((context) => context.getImageData(0, 0, context.canvas.width, context.canvas.height).data);
+  await expect.poll(async () => (await calls.jsonValue()).drawImage).toBeGreaterThan(60);
+
+  // An open menu suspends the run, and a resize then paints all of the same scene.
+  await openMenu(page, 'View');
+  await expect.poll(async () => {
+    const before = await calls.jsonValue();
+    for (let i = 0; i < 3; i++) await frames(page);
+    return (await calls.jsonValue()).fillRect - before.fillRect;
+  }).toBe(0);
+  const [moved, { fillRect }] = [await pixels(), await calls.jsonValue()];
+  await page.evaluate(() => dispatchEvent(new Event('resize')));
+  await expect.poll(async () => (await calls.jsonValue()).fillRect).toBeGreaterThan(fillRect);
+
+  // Anti-aliasing may round differently at another place.
+  const differences = await moved.evaluate((a, b) => a.filter((value, i) => Math.abs(value - b[i]!) > 48).length, await pixels());
+  expect(differences).toBe(0);
+});
