@@ -390,11 +390,19 @@ impl Painter {
             return Some(rect);
         }
 
-        let step = ((right - left) / 80.0).max(2.0);
+        let step = ((right - left) / 80.0).max(2.0).floor();
         let xs = (0..)
             .map(|i| first + i as f32 * step)
             .take_while(|x| *x <= right);
-        cheapest(&mut xs.chain(preferred()))
+        let coarse = cheapest(&mut xs.chain(preferred()))?;
+        if search == Search::Any {
+            return Some(coarse);
+        }
+
+        // The best whole pixel does not depend on the step. So the word keeps its place while a
+        // live band grows and scrolls.
+        let nearby = (1 - step as i32..step as i32).map(|px| coarse.x + margin + px as f32);
+        cheapest(&mut nearby.filter(|x| (first..=right).contains(x))).or(Some(coarse))
     }
 
     /// Where a word should start, from `first` to `last`, to line up with those of other lanes.
