@@ -1,4 +1,4 @@
-//! The start screen's commands for the user's work.
+//! The start screen: its cards, and the commands for the user's work.
 
 pub mod thumbnail;
 

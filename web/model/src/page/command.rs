@@ -30,23 +30,19 @@ pub enum RunDialog {
 /// A request from the user.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Command {
+    // The open run.
     Player(PlayerCommand),
     Live(LiveCommand),
-    Layout(LayoutCommand),
     View(ViewCommand),
     /// Places a cut at the pointer, or removes the cut.
     ToggleCut,
     Action(Action),
     /// Several actions at one instant. The text names them for Undo.
     Actions(Vec<Action>, String),
-    /// Changes all links from now on. The text names the new value.
-    SetNetwork(LinkChange, String),
-    /// Plays the run again, with such a change from the start.
-    ReplayWithNetwork(LinkChange, String),
+    /// An action as unparsed scenario JSON.
+    ActionJson(String),
     /// A request from the end of a process's lane.
     LaneRequest(NodeId, LaneRequest),
-    /// Goes back to a message's send event and changes its delivery.
-    ChangeSentMessage(MessageId, MessageChange),
     /// Makes the request that an arrow stands for, optionally at an earlier time in µs. If several
     /// fit, opens a menu at the given position.
     RequestFromArrow {
@@ -56,25 +52,31 @@ pub enum Command {
     },
     /// A request whose message arrives where the arrow ends.
     SendAlongArrow(Action, DrawnArrow),
-    /// An action as unparsed scenario JSON.
-    ActionJson(String),
+    /// Goes back to a message's send event and changes its delivery.
+    ChangeSentMessage(MessageId, MessageChange),
     /// Triggers the lab's situation with this index.
     Situation(usize),
-    EditSteps(session::StepEdit),
-    Script(ScriptCommand),
-    Guide(guide::GuideCommand),
-    /// Toggles a switch of `setup.broken`.
-    ToggleSwitch(&'static str),
     /// Starts the lab's workload preset with this index.
     GenerateLoad(usize),
-    Branch(branches::BranchCommand),
+    Draw(session::DrawCommand),
+    /// Changes all links from now on. The text names the new value.
+    SetNetwork(LinkChange, String),
+    /// Plays the run again, with such a change from the start.
+    ReplayWithNetwork(LinkChange, String),
+    /// Toggles a switch of `setup.broken`.
+    ToggleSwitch(&'static str),
     /// A set-up field and its value as JSON.
     SetSetupField(&'static str, String),
+    EditSteps(session::StepEdit),
+    /// Restarts the scenario without the user's actions.
+    Reset,
+    /// Cancels a long seek or export.
+    CancelJob,
+
+    // Opening something else.
     OpenBuiltin(&'static LabSpec, &'static str),
     /// Opens a built-in lab's introduction.
     OpenLab(LabSummary),
-    /// Restarts the scenario without the user's actions.
-    Reset,
     /// Opens one file of any kind, or several as one log or memory trace.
     OpenFiles(Vec<FileId>),
     /// The text of a file or a paste.
@@ -82,45 +84,50 @@ pub enum Command {
     OpenScript(String),
     /// Opens something, then shows warnings about how its file was read.
     WithWarnings(Box<Command>, Vec<String>),
-    Program(program::ProgramCommand),
-    MemoryTrace(memory_trace::MemoryTraceCommand),
-    History(history_check::HistoryCommand),
-    Log(log_viewer::LogCommand),
-    Imported(imported::ImportedCommand),
+    /// Opens or closes a dialog that makes a run.
+    RunDialog(Option<RunDialog>),
+    StartScreen,
+    Work(WorkCommand),
+
+    // The features.
+    Branch(branches::BranchCommand),
+    Challenge(challenge::ChallengeCommand),
+    Exercise(documents::ExerciseCommand),
     Experiment(ExperimentCommand),
     Explore(explore::ExploreCommand),
-    Challenge(challenge::ChallengeCommand),
-    /// Cancels a long seek or export.
-    CancelJob,
-    /// Downloads the missing parts of the page, and repeats what had to wait for them.
-    RetryDownload,
-    QuickExport(QuickExport),
     /// A command of the export dialog.
     ExportDialog(export::ExportCommand),
-    Exercise(documents::ExerciseCommand),
+    QuickExport(QuickExport),
+    Guide(guide::GuideCommand),
+    History(history_check::HistoryCommand),
+    Imported(imported::ImportedCommand),
+    Log(log_viewer::LogCommand),
+    MemoryTrace(memory_trace::MemoryTraceCommand),
+    Program(program::ProgramCommand),
     /// Puts the open run into the report, and opens its dialog.
     AddRunToReport,
     Report {
         open: bool,
     },
-    CopyLink,
-    /// Toggles showing only the diagram.
-    DiagramOnly,
-    ToggleTheme,
+    Script(ScriptCommand),
+
+    // The page around the run.
+    Layout(LayoutCommand),
     Screen(ScreenCommand),
-    /// Copies text. The first string says what it is.
-    CopyText(&'static str, String),
-    StartScreen,
-    Work(WorkCommand),
-    /// Opens or closes a dialog that makes a run.
-    RunDialog(Option<RunDialog>),
-    Draw(session::DrawCommand),
+    Menu(Option<MenuRequest>),
     Help {
         open: bool,
     },
-    Menu(Option<MenuRequest>),
+    /// Toggles showing only the diagram.
+    DiagramOnly,
+    ToggleTheme,
+    CopyLink,
+    /// Copies text. The first string says what it is.
+    CopyText(&'static str, String),
     /// Dismisses the notice.
     DismissNotice,
+    /// Downloads the missing parts of the page, and repeats what had to wait for them.
+    RetryDownload,
 }
 
 /// Lets a feature's command stand for the page's.

@@ -2,7 +2,7 @@
 
 pub(super) mod acting;
 pub(super) mod branch_tree;
-pub(super) mod branching;
+mod branching;
 pub mod compare_settings;
 pub(super) mod comparison;
 pub(super) mod cursor;
@@ -11,11 +11,11 @@ pub(super) mod drawing;
 pub(super) mod editing;
 pub(super) mod effects;
 pub(super) mod holding;
-pub(super) mod manual_answers;
+mod manual_answers;
 pub(super) mod planned_actions;
-pub(super) mod rebuild;
-pub(super) mod script;
-pub(super) mod script_editing;
+mod rebuild;
+mod script;
+mod script_editing;
 pub(super) mod undo;
 
 use super::{BranchId, BranchTree, Comparison, Session, WorkLink};
@@ -242,6 +242,11 @@ impl Document {
         self.run.scenario().last_script().is_some()
     }
 
+    /// The tree has only a copy of the shown run's scenario.
+    fn store_run_in_branch(&mut self) {
+        self.tree.update_current(&self.run);
+    }
+
     /// Returns the previous run.
     pub(super) fn replace_run(&mut self, run: Run) -> Run {
         self.run_generation = new_run_generation();
@@ -292,7 +297,7 @@ impl Document {
     pub(super) fn extend_to(&mut self, end_us: u64) {
         self.run
             .extend(end_us.next_multiple_of(1_000).min(TIME_US_MAX));
-        self.tree.update_current(&self.run);
+        self.store_run_in_branch();
     }
 
     /// Whether acting now would change a future that is known.
@@ -312,7 +317,7 @@ impl Document {
 impl Session {
     pub fn debugger(&self) -> Debugger<'_> {
         Debugger {
-            run: &self.document.run,
+            run: self.run(),
             frame: &self.document.frame,
             key: self.document.record_ids_cache_key(),
             cache: &self.document.handlers,

@@ -5,7 +5,7 @@ pub(super) mod live;
 pub(super) mod live_speed;
 pub(super) mod moments;
 pub(super) mod playback;
-pub(super) mod talk;
+mod talk;
 pub(super) mod traffic;
 
 use live::LiveState;

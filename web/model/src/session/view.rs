@@ -1,22 +1,22 @@
 //! How the run is shown: the viewport, the detail, the framing and the selection.
 
-pub(super) mod commands;
+mod commands;
 pub(super) mod cut;
 pub(super) mod detail;
-pub(super) mod diagram;
-pub(super) mod explaining;
-pub(super) mod explanations;
-pub(super) mod fitting;
-pub(super) mod forecast;
-pub(super) mod framing;
-pub(super) mod overview;
-pub(super) mod present;
+mod diagram;
+mod explaining;
+mod explanations;
+mod fitting;
+mod forecast;
+mod framing;
+mod overview;
+mod present;
 pub(super) mod question;
-pub(super) mod scrolling;
+mod scrolling;
 pub(super) mod search;
 pub(super) mod selection;
 pub(super) mod story;
-pub(super) mod timeline;
+mod timeline;
 pub(super) mod viewport;
 
 use super::{CutTool, DetailSettings, Document, LaneSettings, SearchState};

@@ -106,6 +106,58 @@ impl Document {
         scenario.set_automatic_steps_from_us(Some(from_us.min(earlier_us)));
         self.run.set_steps(scenario.steps);
     }
+
+    /// Passes actions to the simulator, at the time of the cursor.
+    fn simulate_actions(&mut self, actions: &[Action], now_us: u64) {
+        for (i, action) in actions.iter().enumerate() {
+            if i > 0 && matches!(action, Action::Message { .. }) {
+                // The action before this one may still have to send the message.
+                self.run.seek_time(now_us, u32::MAX);
+            }
+            self.run.apply_action(action.clone(), now_us);
+        }
+
+        // Finish the step, so that the action's effect is visible. Go no further, because the user
+        // has not seen later events yet.
+        if self.run.frame().mid_step {
+            self.run.seek_time(now_us, u32::MAX);
+        }
+    }
+
+    /// Replaces the ids in later actions by times and link positions.
+    fn stabilise_later_actions(&mut self, is_by_user: bool, now_us: u64) {
+        let position = self.run.position();
+        let acts = with_stable_references_where(&self.run, |when, at_us| {
+            let follows_later_record = matches!(when, ActionTime::After(id) if id >= position);
+            follows_later_record || (is_by_user && at_us > now_us)
+        });
+        if acts != self.run.scenario().acts {
+            self.replace_run(Run::new(Scenario {
+                acts,
+                ..self.run.scenario().clone()
+            }));
+            self.index = DiagramIndex::default();
+            self.run.seek(position);
+        }
+    }
+
+    /// Discards a live run's future, including the user's later actions. They were reactions to
+    /// the discarded events, so they stay only in the old branch.
+    fn discard_live_future(&mut self, now_us: u64) {
+        let user_added = self.tree.user_added_flags(&self.run.scenario().acts);
+        let mut later = self.run.planned_action_indices();
+        later.retain(|&index| user_added[index]);
+        self.run.remove_planned_actions(&later);
+
+        let position = self.run.position();
+        let original_end_us = self.tree.original_scenario.until_us;
+        self.replace_run(Run::new(Scenario {
+            until_us: now_us.max(original_end_us),
+            ..self.run.scenario().clone()
+        }));
+        self.index = DiagramIndex::default();
+        self.run.seek(position);
+    }
 }
 
 impl Session {
@@ -118,7 +170,7 @@ impl Session {
 
     /// Clears all faults and plays until the system is idle.
     pub fn settle(&mut self) {
-        let label = action_label(&self.document.run, &Action::Settle);
+        let label = action_label(self.run(), &Action::Settle);
         if self.is_at_end() && self.try_acting_in_script(&[Action::Settle], &label) {
             return self.viewer().play_story();
         }
@@ -134,14 +186,14 @@ impl Session {
         self.view.selection.select(None);
         self.player
             .playback
-            .forget_stops_from(self.document.run.position());
+            .forget_stops_from(self.run().position());
         self.view.viewport.follow_cursor();
         self.player.playback.set_playing(true);
     }
 
     /// Acts at the cursor. A finished run resumes to show the effect.
     pub(crate) fn apply_action(&mut self, action: Action) {
-        let label = action_label(&self.document.run, &action);
+        let label = action_label(self.run(), &action);
         self.apply_actions(vec![action], &label);
     }
 
@@ -155,15 +207,16 @@ impl Session {
         let stands_still = self.stands_still();
         let resumes = self.is_at_end() && !stands_still;
         let should_compare = self.document.is_in_the_past() && !self.document.is_guide_acting;
-        let first_record = self.document.run.position();
+        let first_record = self.run().position();
         self.before_action(label);
         self.drop_unwanted_actions(&actions);
         self.prepare_later_actions(&actions);
 
         // Keep a copy of the run, to find out what the actions change. Fork only after the later
         // actions are prepared, or these actions would seem to have prevented the dropped ones.
-        let run_without_actions = should_compare.then(|| self.document.run.fork());
-        self.simulate_actions(&actions);
+        let run_without_actions = should_compare.then(|| self.run().fork());
+        let now_us = self.player.playback.now_us();
+        self.document.simulate_actions(&actions, now_us);
         if let Some(before) = &run_without_actions
             && !self.document.is_script_acting
         {
@@ -176,7 +229,7 @@ impl Session {
         self.view.selection.select(None);
         self.player
             .playback
-            .forget_stops_from(self.document.run.position());
+            .forget_stops_from(self.run().position());
         self.view.viewport.follow_cursor();
         if resumes {
             self.player.playback.set_playing(true);
@@ -190,29 +243,10 @@ impl Session {
             return;
         }
 
-        let now_us = self.player.playback.now_us();
         let effect = run_without_actions.and_then(|without| {
-            FirstEffect::find(&self.document.run, without, &actions, first_record, now_us)
+            FirstEffect::find(self.run(), without, &actions, first_record, now_us)
         });
         self.player.playback.await_effect(effect);
-    }
-
-    /// Passes actions to the simulator, at the time of the cursor.
-    fn simulate_actions(&mut self, actions: &[Action]) {
-        let now_us = self.player.playback.now_us();
-        for (i, action) in actions.iter().enumerate() {
-            if i > 0 && matches!(action, Action::Message { .. }) {
-                // The action before this one may still have to send the message.
-                self.document.run.seek_time(now_us, u32::MAX);
-            }
-            self.document.run.apply_action(action.clone(), now_us);
-        }
-
-        // Finish the step, so that the action's effect is visible. Go no further, because the user
-        // has not seen later events yet.
-        if self.document.run.frame().mid_step {
-            self.document.run.seek_time(now_us, u32::MAX);
-        }
     }
 
     /// Goes back to a message's send event and changes its delivery.
@@ -227,7 +261,7 @@ impl Session {
 
     /// Applies an action from `window.lightcone`, which extends a finished run by a fixed time.
     pub fn apply_action_json(&mut self, text: &str) -> Result<(), InputError> {
-        let action = self.document.run.scenario().read_action(text)?;
+        let action = self.run().scenario().read_action(text)?;
         self.document.is_script_acting = true;
         self.apply_action(action);
         self.document.is_script_acting = false;
@@ -241,46 +275,29 @@ impl Session {
     /// leave the user's later actions in the old branch instead, because that is their released
     /// behaviour, unless `actions` only change messages.
     fn prepare_later_actions(&mut self, actions: &[Action]) {
-        let trace = self.document.run.trace();
-        if self.document.run.position() >= trace.len() {
+        let trace = self.run().trace();
+        if self.run().position() >= trace.len() {
             return;
         }
         let simulated_us = trace.record(trace.len() - 1).at_us;
 
+        let now_us = self.player.playback.now_us();
         let is_by_user = self.document.is_user_acting();
         let only_changes_messages = actions
             .iter()
             .all(|action| matches!(action, Action::Message { .. }));
         if is_by_user && self.player.has_been_live() {
-            self.discard_live_future();
+            self.document.discard_live_future(now_us);
         } else if is_by_user || only_changes_messages {
-            self.stabilise_later_actions(is_by_user);
+            self.document.stabilise_later_actions(is_by_user, now_us);
         } else {
             self.document.remove_user_actions_until(simulated_us);
         }
     }
 
-    /// Replaces the ids in later actions by times and link positions.
-    fn stabilise_later_actions(&mut self, is_by_user: bool) {
-        let position = self.document.run.position();
-        let now_us = self.player.playback.now_us();
-        let acts = with_stable_references_where(&self.document.run, |when, at_us| {
-            let follows_later_record = matches!(when, ActionTime::After(id) if id >= position);
-            follows_later_record || (is_by_user && at_us > now_us)
-        });
-        if acts != self.document.run.scenario().acts {
-            self.document.replace_run(Run::new(Scenario {
-                acts,
-                ..self.document.run.scenario().clone()
-            }));
-            self.document.index = DiagramIndex::default();
-            self.document.run.seek(position);
-        }
-    }
-
     pub(super) fn replace_actions(&mut self, actions: Vec<PlannedAction>, description: String) {
         self.push_undo_step(description);
-        let mut scenario = self.document.run.scenario().clone();
+        let mut scenario = self.run().scenario().clone();
         for planned in &actions {
             if let ActionTime::At(us) = planned.when {
                 scenario.until_us = scenario.until_us.max(us);
@@ -296,27 +313,6 @@ impl Session {
         let result = change(self);
         self.document.is_guide_acting = false;
         result
-    }
-
-    /// Discards a live run's future, including the user's later actions. They were reactions to
-    /// the discarded events, so they stay only in the old branch.
-    fn discard_live_future(&mut self) {
-        let user_added = self
-            .document
-            .tree
-            .user_added_flags(&self.document.run.scenario().acts);
-        let mut later = self.document.run.planned_action_indices();
-        later.retain(|&index| user_added[index]);
-        self.document.run.remove_planned_actions(&later);
-
-        let position = self.document.run.position();
-        let original_end_us = self.document.tree.original_scenario.until_us;
-        self.document.replace_run(Run::new(Scenario {
-            until_us: self.player.playback.now_us().max(original_end_us),
-            ..self.document.run.scenario().clone()
-        }));
-        self.document.index = DiagramIndex::default();
-        self.document.run.seek(position);
     }
 
     /// Continues playback after the user's action, unless time stands still. Returns a sentence
@@ -338,7 +334,7 @@ impl Session {
 
     /// Extends the run until everything up to `from_us` has played out.
     pub(crate) fn extend_past_consequences(&mut self, from_us: u64) {
-        let mut run = self.document.run.fork();
+        let mut run = self.run().fork();
         let has_caught_up = run.seek_time(from_us, CATCH_UP_RECORDS_MAX);
         if !has_caught_up {
             return;
@@ -369,8 +365,8 @@ impl Session {
     pub(crate) fn replay_with_network(&mut self, change: LinkChange, name: &str) {
         self.push_undo_step(format!("replay with {name}"));
         let had_script = self.document.has_script();
-        let mut scenario = self.with_roles_in_script(self.document.run.scenario().clone());
-        scenario.acts = with_stable_references(&self.document.run, 0);
+        let mut scenario = self.with_roles_in_script(self.run().scenario().clone());
+        scenario.acts = with_stable_references(self.run(), 0);
         set_network_from_start(&mut scenario, change);
         if scenario.last_script().is_some()
             && let Ok(script) = self.script()
@@ -381,11 +377,11 @@ impl Session {
         let last_action_us = scenario
             .acts
             .iter()
-            .filter_map(|planned| action_time_us(&self.document.run, planned.when))
+            .filter_map(|planned| action_time_us(self.run(), planned.when))
             .max();
 
         self.viewer().seek_time(0.0);
-        self.fork(name);
+        self.document.fork(name, 0);
         let (scenario, dropped) = recompiled(self.document.labs, scenario);
         self.document.script.set_dropped(dropped);
         self.document.replace_run(Run::new(scenario));
@@ -400,7 +396,7 @@ impl Session {
     /// Switches to automatic steps from the cursor on, so that a new action gets a step even in a
     /// scenario whose steps an author has written.
     pub(super) fn continue_own_steps(&mut self) {
-        if !self.document.run.scenario().own_steps().is_empty() {
+        if !self.run().scenario().own_steps().is_empty() {
             self.document
                 .add_automatic_steps_from(self.player.playback.now_us());
         }
@@ -410,7 +406,7 @@ impl Session {
     pub(crate) fn go_to_violation(&mut self, settle: bool) {
         self.document
             .run
-            .seek_time(self.document.run.scenario().until_us, u32::MAX);
+            .seek_time(self.run().scenario().until_us, u32::MAX);
         if settle {
             self.document.run.settle();
         }
@@ -421,7 +417,7 @@ impl Session {
 
     /// Continues an interrupted run up to the time that is shown.
     pub(crate) fn resume_interrupted(&mut self) {
-        let position = self.document.run.position();
+        let position = self.run().position();
         let was_blocked = blocking_interruption(self.run()).is_some();
         if self
             .run()
@@ -429,7 +425,7 @@ impl Session {
             .is_some_and(|interruption| interruption.kind != InterruptionKind::Yielded)
         {
             // The event may lie after that time, if the page was looking ahead.
-            self.document.run.seek(self.document.run.trace().len() + 1);
+            self.document.run.seek(self.run().trace().len() + 1);
             self.document.run.seek(position);
             self.viewer().on_cursor_moved();
         }

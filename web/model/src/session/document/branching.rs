@@ -87,12 +87,43 @@ impl Document {
             [self.tree.current().name.clone(), other.name.clone()]
         })
     }
+
+    pub(super) fn fork(&mut self, name: &str, now_us: u64) {
+        self.store_run_in_branch();
+        self.run_cache
+            .insert(self.tree.current().id, self.run.fork());
+        self.tree.fork(name, now_us, self.run.position());
+        self.shown_branch = self.tree.current().id;
+    }
+
+    /// Replaces the run by that of the tree's current branch.
+    fn show_current_branch(&mut self) {
+        let branch = self.tree.current().clone();
+        let next = self.run_cache.take_or_rebuild(&branch);
+        let old = self.replace_run(next);
+        self.run_cache.insert(self.shown_branch, old);
+        self.shown_branch = branch.id;
+    }
+
+    /// Places the cursor in a run that has replaced another.
+    fn enter_new_run(&mut self, at_us: u64, position: Option<u32>) {
+        self.index = DiagramIndex::default();
+        self.run.seek_time(at_us, u32::MAX);
+        // The cursor may be between two records with the same time.
+        let reached = self.run.position();
+        if let Some(position) = position
+            && (self.first_position()..reached).contains(&position)
+            && self.run.trace().record(position).at_us == at_us
+        {
+            self.run.seek(position);
+        }
+    }
 }
 
 impl Session {
     pub(in crate::session) fn capture_undo_step(&mut self, label: String) -> UndoStep {
-        self.document.tree.update_current(&self.document.run);
-        let position = self.document.run.position();
+        self.document.store_run_in_branch();
+        let position = self.run().position();
         let tree = self.document.tree.clone();
         let mut view_settings = self.view_settings();
         // Undo does not restore the selection.
@@ -123,13 +154,7 @@ impl Session {
 
     /// Switches to the run of the tree's current branch and seeks.
     pub(in crate::session) fn load_current_branch(&mut self, at_us: f64, position: Option<u32>) {
-        let branch = self.document.tree.current().clone();
-        let next = self.document.run_cache.take_or_rebuild(&branch);
-        let old = self.document.replace_run(next);
-        self.document
-            .run_cache
-            .insert(self.document.shown_branch, old);
-        self.document.shown_branch = branch.id;
+        self.document.show_current_branch();
 
         let at_us = if position.is_none() {
             at_us.min(self.document.branch_end_us())
@@ -141,31 +166,13 @@ impl Session {
 
     /// Seeks and resets derived state after the run was replaced.
     pub(in crate::session) fn on_run_replaced(&mut self, at_us: f64, position: Option<u32>) {
-        self.document.run.seek_time(at_us as u64, u32::MAX);
-        // The cursor may be between two records with the same time.
-        let reached = self.document.run.position();
-        if let Some(position) = position
-            && (self.document.first_position()..reached).contains(&position)
-            && self.document.run.trace().record(position).at_us == at_us as u64
-        {
-            self.document.run.seek(position);
-        }
-        self.player.playback.set_view_us(at_us);
-
-        // Reset everything that refers to the old run's records or lanes.
-        self.document.index = DiagramIndex::default();
-        self.view.selection.set_hover(None);
-        self.view.selection.select(None);
-        self.player.playback.take_awaited_effect();
-        if let Some(search) = self.view.search.take() {
-            self.viewer().start_search(search.text().into());
-        }
-        self.view
-            .cut
-            .take_if(|cut| cut.lane_count() != self.document.run.names().len());
-        self.player
-            .playback
-            .set_last_violation_stop(self.document.run.violations().iter().map(|v| v.id).max());
+        self.document.enter_new_run(at_us as u64, position);
+        let last_violation = self.run().violations().iter().map(|v| v.id).max();
+        let playback = &mut self.player.playback;
+        playback.set_view_us(at_us);
+        playback.take_awaited_effect();
+        playback.set_last_violation_stop(last_violation);
+        self.viewer().forget_records();
 
         self.viewer().on_cursor_moved();
         self.viewer().scroll_to_cursor();
@@ -176,10 +183,10 @@ impl Session {
     pub(super) fn replay(&mut self, scenario: Scenario) {
         // Simulate only as far as before, because the planned end may be hours away.
         let simulated_us =
-            (self.document.run.trace().last_us() as f64).max(self.player.playback.view_us());
+            (self.run().trace().last_us() as f64).max(self.player.playback.view_us());
         self.document.replace_run(Run::new(scenario));
         self.document.run.seek_time(simulated_us as u64, u32::MAX);
-        self.document.tree.update_current(&self.document.run);
+        self.document.store_run_in_branch();
         self.on_run_replaced(self.player.playback.view_us(), None);
     }
 
@@ -217,8 +224,7 @@ impl Session {
         let is_after_cursor = |when: ActionTime| matches!(when, ActionTime::At(us) if us > now_us);
         let discards_future = self.document.is_in_the_past()
             || self
-                .document
-                .run
+                .run()
                 .scenario()
                 .acts
                 .iter()
@@ -227,42 +233,24 @@ impl Session {
     }
 
     pub(super) fn before_change(&mut self, description: &str, discards_future: bool) {
-        let label = format!(
-            "{description} at {}",
-            format_ms(self.player.playback.now_us())
-        );
-        self.push_undo_step(label);
+        let now_us = self.player.playback.now_us();
+        let time = format_ms(now_us);
+        self.push_undo_step(format!("{description} at {time}"));
         if discards_future {
             // Keep only the text up to the first comma. All arguments would make the name too long.
             let short = shorten(description.split(", ").next().unwrap_or(description), 40);
-            self.fork(&format!(
-                "{short} at {}",
-                format_ms(self.player.playback.now_us())
-            ));
+            self.document.fork(&format!("{short} at {time}"), now_us);
         }
         self.view
             .overview
-            .set_latest_action(Some(self.document.run.position()));
+            .set_latest_action(Some(self.run().position()));
         self.continue_own_steps();
         self.viewer().forget_future();
     }
 
-    pub(in crate::session) fn fork(&mut self, name: &str) {
-        self.document.tree.update_current(&self.document.run);
-        self.document
-            .run_cache
-            .insert(self.document.tree.current().id, self.document.run.fork());
-        self.document.tree.fork(
-            name,
-            self.player.playback.now_us(),
-            self.document.run.position(),
-        );
-        self.document.shown_branch = self.document.tree.current().id;
-    }
-
     /// Updates the tree and the comparison.
     pub(in crate::session) fn after_action(&mut self) {
-        self.document.tree.update_current(&self.document.run);
+        self.document.store_run_in_branch();
         self.refresh_comparison();
     }
 
@@ -270,7 +258,7 @@ impl Session {
     pub(crate) fn fork_at_cursor(&mut self) {
         let name = self.document.tree.default_name();
         self.push_undo_step(format!("create {name}"));
-        self.fork(&name);
+        self.document.fork(&name, self.player.playback.now_us());
     }
 
     /// Shows another branch at the same time, or at its end if it has ended by then.
@@ -278,7 +266,7 @@ impl Session {
         if id == self.document.tree.current().id || self.document.tree.find(id).is_none() {
             return;
         }
-        self.document.tree.update_current(&self.document.run);
+        self.document.store_run_in_branch();
         let before = self.document.tree.current().id;
         let compared = self.document.comparison.take().map(|c| c.branch);
         self.document.tree.enter(id);
@@ -342,7 +330,7 @@ impl Session {
         let display_setting = if is_other_scenario {
             None
         } else {
-            display_setting(&self.document.run)
+            display_setting(self.run())
         };
         self.document.tree = step.tree;
         if is_other_scenario {
@@ -372,12 +360,8 @@ impl Session {
             let run = self.document.run_cache.take_or_rebuild(&branch);
             let fork = run.fork();
             self.document.run_cache.insert(branch.id, run);
-            let mut comparison = Comparison::new(
-                &self.document.run,
-                branch.id,
-                fork,
-                self.player.playback.now_us(),
-            );
+            let mut comparison =
+                Comparison::new(self.run(), branch.id, fork, self.player.playback.now_us());
             comparison.seek(self.player.playback.now_us());
             comparison
         });
@@ -391,7 +375,7 @@ impl Session {
     ) -> Result<(), InputError> {
         let (name, scenario) = self.document.comparison_scenario(&target)?;
         self.push_undo_step(format!("compare with “{name}”"));
-        self.document.tree.update_current(&self.document.run);
+        self.document.store_run_in_branch();
         let id = self.document.tree.find_or_add_root(&name, scenario);
         self.open_comparison(Some(id));
         if let Some(comparison) = &mut self.document.comparison
@@ -423,7 +407,7 @@ impl Session {
             session
         };
         let theirs = alone(&self.document.comparison.as_ref()?.run);
-        Some([(our_name, alone(&self.document.run)), (their_name, theirs)])
+        Some([(our_name, alone(self.run())), (their_name, theirs)])
     }
 
     fn refresh_comparison(&mut self) {

@@ -55,14 +55,14 @@ impl Document {
 impl Session {
     /// A restarted session with a switch of `setup.broken` toggled.
     pub(crate) fn with_switch_toggled(&self, name: &'static str) -> Session {
-        let mut scenario = self.document.run.scenario().clone();
+        let mut scenario = self.run().scenario().clone();
         scenario.setup.toggle_switch(name);
         self.restarted_with(scenario)
     }
 
     /// A restarted session with a setup field changed. Drops actions that are no longer valid.
     pub(crate) fn with_setup(&self, field: &str, json: &str) -> Result<Session, InputError> {
-        let scenario = self.document.run.scenario();
+        let scenario = self.run().scenario();
         let next = scenario.with_setup_field(field, json);
         // The displayed item may not exist under the new setup.
         let without_display_setting = || {
@@ -87,7 +87,7 @@ impl Session {
         settings: &[(&str, String)],
     ) -> Result<Session, InputError> {
         let scenario = Scenario {
-            acts: with_stable_references(&self.document.run, 0),
+            acts: with_stable_references(self.run(), 0),
             ..self.document.scenario()
         };
         let scenario = settings.iter().try_fold(scenario, |next, (field, json)| {
@@ -117,9 +117,9 @@ impl Session {
             recompiled(self.document.labs, self.with_roles_in_script(scenario));
         let mut next = Session::open_ended(self.document.labs, scenario);
         next.document.script.set_dropped(dropped);
-        next.view.inherit(&self.view, &next.document.run);
+        next.view.inherit(&self.view, next.document.run());
         next.player.playback.set_pace(self.player.playback.pace());
-        if next.document.run.names() != self.document.run.names() {
+        if next.run().names() != self.run().names() {
             next.view.lane_settings.forget_lanes();
         }
         if self.player.playback.is_live() {
@@ -128,7 +128,7 @@ impl Session {
         }
         next.viewer().update_framing();
         next.document.tree = self.document.tree.clone();
-        next.document.tree.update_current(&next.document.run);
+        next.document.store_run_in_branch();
         next.document.shown_branch = next.document.tree.current().id;
         next
     }
@@ -142,7 +142,7 @@ impl Session {
                 format!("expected a whole number from 0 to {}", u64::MAX),
             )
         })?;
-        let mut scenario = self.document.run.scenario().clone();
+        let mut scenario = self.run().scenario().clone();
         scenario.seed = seed;
         Ok(self.restarted_with(scenario))
     }
@@ -152,21 +152,21 @@ impl Session {
         if !self.lab().capabilities().drawing {
             return Ok(());
         }
-        if !can_draw(&self.document.run) {
+        if !can_draw(self.run()) {
             return Err(InputError::new("", NOT_DRAWABLE));
         }
         if command == DrawCommand::Toggle {
             self.viewer().toggle_drawing();
             return Ok(());
         }
-        let mut drawing = Drawing::of(&self.document.run);
-        let Some(label) = drawing.edit(&self.document.run, command)? else {
+        let mut drawing = Drawing::of(self.run());
+        let Some(label) = drawing.edit(self.run(), command)? else {
             return Ok(());
         };
         let window = self.view.viewport.window();
         self.replace_actions(drawing.planned_actions(), label.into());
         self.document.run.extend(drawing.last_arrival_us());
-        if let Some(scenario) = drawing.with_event_names(&self.document.run) {
+        if let Some(scenario) = drawing.with_event_names(self.run()) {
             self.replay(scenario);
         }
         self.write_drawing_as_rows();
@@ -174,7 +174,7 @@ impl Session {
         self.viewer().seek_time(end_us);
         // The drawing must not move under the pointer, but rows may have made it longer.
         self.view.viewport.set_window(if self.is_ended_by_script() {
-            self.view.viewport.default_window(&self.document.run)
+            self.view.viewport.default_window(self.run())
         } else {
             window
         });
@@ -198,21 +198,18 @@ impl Session {
         let origin = builtin
             .and_then(|builtin| parse_builtin(self.document.labs, builtin))
             .unwrap_or_else(|| base.clone());
-        let mut next = self.restarted_with(rebase(
-            self.document.run.scenario().with_lab(lab),
-            &base,
-            &origin,
-        ));
-        let until_us = next.document.run.scenario().until_us;
+        let mut next =
+            self.restarted_with(rebase(self.run().scenario().with_lab(lab), &base, &origin));
+        let until_us = next.run().scenario().until_us;
         let is_complete = next
             .document
             .run
             .seek_time(until_us, PROGRAM_EDIT_RECORDS_MAX);
 
         let mut tree = self.document.tree.clone();
-        tree.update_current(&self.document.run);
+        tree.update_current(self.run());
         fork_for_edit(&mut tree);
-        tree.update_current(&next.document.run);
+        tree.update_current(next.run());
         tree.original_scenario = Rc::new(origin);
         tree.builtin_id = builtin.map(|builtin| builtin.id);
         next.document.shown_branch = tree.current().id;
@@ -223,13 +220,13 @@ impl Session {
             if is_complete {
                 until_us
             } else {
-                next.document.run.now_us()
+                next.run().now_us()
             } as f64,
             None,
         );
         // A run of another shape may need another axis, unless the user has chosen one.
         let is_default_axis =
-            self.view.viewport.axis() == initial_axis(&default_view(self.document.run.scenario()));
+            self.view.viewport.axis() == initial_axis(&default_view(self.run().scenario()));
         let axis = if is_default_axis {
             initial_axis(next.view.viewport.default_view())
         } else {
@@ -247,20 +244,20 @@ impl Session {
             "change the title",
             Scenario {
                 title,
-                ..self.document.run.scenario().clone()
+                ..self.run().scenario().clone()
             },
         );
     }
 
     /// An empty subtitle brings back the closing sentence.
     fn set_subtitle(&mut self, subtitle: &str) {
-        let mut scenario = self.document.run.scenario().clone();
+        let mut scenario = self.run().scenario().clone();
         scenario.set_subtitle(Some(subtitle.trim().to_string()).filter(|text| !text.is_empty()));
         self.store_texts("change the subtitle", scenario);
     }
 
     pub(crate) fn set_replacements(&mut self, replacements: &Replacements) {
-        let mut scenario = self.document.run.scenario().clone();
+        let mut scenario = self.run().scenario().clone();
         scenario.set_replacements(replacements);
         self.store_texts("change the figure’s words", scenario);
     }
@@ -292,11 +289,8 @@ impl Session {
             _ => {
                 let at_selection = self
                     .event_for_new_step()
-                    .map(|id| step_at(&self.document.run, &self.document.index, id).step);
-                let (label, scenario) =
-                    self.view
-                        .story
-                        .edited(&self.document.run, edit, at_selection)?;
+                    .map(|id| step_at(self.run(), &self.document.index, id).step);
+                let (label, scenario) = self.view.story.edited(self.run(), edit, at_selection)?;
                 self.store_texts(label, scenario);
             }
         }
@@ -309,11 +303,11 @@ impl Session {
             .document
             .rebuild
             .take()
-            .filter(|rebuild| rebuild.has_lab_of(&self.document.run))
+            .filter(|rebuild| rebuild.has_lab_of(self.run()))
         else {
             return false;
         };
-        if rebuild.catch_up(&self.document.run, should_yield) {
+        if rebuild.catch_up(self.run(), should_yield) {
             self.finish_rebuild(rebuild);
         } else {
             self.document.rebuild = Some(rebuild);
@@ -323,8 +317,8 @@ impl Session {
 
     fn finish_rebuild(&mut self, rebuild: Rebuild) {
         let mut run = rebuild.finish(&mut self.document.tree);
-        let position = self.document.run.position();
-        let until_us = self.document.run.scenario().until_us;
+        let position = self.run().position();
+        let until_us = self.run().scenario().until_us;
         run.extend(until_us);
         run.seek_time(self.player.playback.now_us(), u32::MAX);
         if run.position() != position {

@@ -20,7 +20,7 @@ impl Session {
         let automatic = AutomaticRequest::of(self).filter(|automatic| !automatic.is_on)?;
         let operation = self.lab().spec().operation(automatic.operation)?;
         operation
-            .is_taken_by(self.document.run.role(node))
+            .is_taken_by(self.run().role(node))
             .then_some(operation)
     }
 
@@ -40,9 +40,9 @@ impl Session {
         if operation.name == request.operation.name {
             return None;
         }
-        let mut run = self.document.run.fork();
+        let mut run = self.run().fork();
         run.seek_time(run.scenario().until_us, RECORDS_MAX);
-        let reply = find_record(&run, self.document.run.position(), node, RecordKind::Reply)?;
+        let reply = find_record(&run, self.run().position(), node, RecordKind::Reply)?;
         let at_us = run.trace().record(reply).at_us;
 
         // Try the answer. If the request has brought nothing, it ends without a message.
@@ -72,7 +72,7 @@ impl Session {
         let [Some(selected), None] = self.view.selection.selected() else {
             return None;
         };
-        let record = self.document.run.trace().record(selected);
+        let record = self.run().trace().record(selected);
         let operation = self.manual_operation(record.node_id()?)?;
         let is_reaction = match action {
             Action::Request(request) => {
@@ -86,7 +86,7 @@ impl Session {
         let is_at_cursor =
             record.kind == RecordKind::Receive && record.at_us == self.player.playback.now_us();
         (is_reaction && is_at_cursor && !self.is_holding())
-            .then(|| *handler_of(self.document.run.trace(), selected).end())
+            .then(|| *handler_of(self.run().trace(), selected).end())
     }
 }
 

@@ -24,17 +24,15 @@ impl Session {
     pub fn script(&self) -> Compilation {
         self.document
             .script
-            .compiled(self.document.labs, &self.document.run, self.run_key())
+            .compiled(self.document.labs, self.run(), self.run_key())
     }
 
     pub(crate) fn compile_edit(&self, text: &str) -> Result<CompiledScript, ScriptError> {
         match self.script() {
             Ok(script) => script.compile_edit(text),
-            Err(_) => lightcone_script::compile(
-                self.document.labs,
-                text,
-                Some(self.document.run.scenario()),
-            ),
+            Err(_) => {
+                lightcone_script::compile(self.document.labs, text, Some(self.run().scenario()))
+            }
         }
     }
 
@@ -43,12 +41,11 @@ impl Session {
     pub fn script_text(&self) -> String {
         let printed = || {
             self.script().map_or_else(
-                |_| lightcone_script::print(self.document.labs, self.document.run.scenario()),
+                |_| lightcone_script::print(self.document.labs, self.run().scenario()),
                 |script| script.text().into(),
             )
         };
-        self.document
-            .run
+        self.run()
             .scenario()
             .last_script()
             .map_or_else(printed, String::from)
@@ -67,7 +64,7 @@ impl Session {
             .script
             .update(self.document.labs, &mut self.document.run, key)
         {
-            self.document.tree.update_current(&self.document.run);
+            self.document.store_run_in_branch();
         }
     }
 
@@ -80,7 +77,7 @@ impl Session {
         let previous = self
             .document
             .replace_run(Run::new(compiled.scenario.clone()));
-        if previous.names() != self.document.run.names() {
+        if previous.names() != self.run().names() {
             self.view.forget_lanes();
         }
         self.document.script.set_edited(self.run_key(), compiled);
@@ -89,7 +86,7 @@ impl Session {
         self.view.viewport.follow_cursor();
         self.view.selection.set_highlighted(Vec::new());
         self.pause_in_new_run(at_us);
-        self.document.tree.update_current(&self.document.run);
+        self.document.store_run_in_branch();
     }
 
     pub(in crate::session) fn pause_in_new_run(&mut self, at_us: u64) {
@@ -98,7 +95,7 @@ impl Session {
         if self.document.run.seek_time(at_us, SCRIPT_EDIT_RECORDS_MAX) {
             return self.on_run_replaced(at_us as f64, None);
         }
-        self.on_run_replaced(self.document.run.now_us() as f64, None);
+        self.on_run_replaced(self.run().now_us() as f64, None);
         self.viewer().start_long_seek(at_us as f64);
     }
 
@@ -116,9 +113,11 @@ impl Session {
 
     /// Rows only have an order, so the events then move to their places in it.
     pub(super) fn write_drawing_as_rows(&mut self) {
-        if let Some(compiled) = self.document.run.scenario().last_script().and_then(|text| {
-            edit::with_rows_of(self.document.labs, text, self.document.run.scenario())
-        }) {
+        if let Some(compiled) =
+            self.run().scenario().last_script().and_then(|text| {
+                edit::with_rows_of(self.document.labs, text, self.run().scenario())
+            })
+        {
             let until_us = compiled.scenario.until_us;
             self.load_script(compiled, until_us);
         }
@@ -128,7 +127,7 @@ impl Session {
         let renamed = match target {
             NameTarget::Process(node) => edit::rename_process(&*self.script()?, node, name.trim())?,
             NameTarget::Event(id) => {
-                edit::rename_event(&*self.script()?, &self.document.run, id, name.trim())?
+                edit::rename_event(&*self.script()?, self.run(), id, name.trim())?
             }
         };
         self.push_undo_step("rename".into());
@@ -137,7 +136,7 @@ impl Session {
         self.load_script(renamed, until_us);
         self.view
             .selection
-            .set_selected(selected.map(|id| id.filter(|id| *id < self.document.run.trace().len())));
+            .set_selected(selected.map(|id| id.filter(|id| *id < self.run().trace().len())));
         Ok(())
     }
 
@@ -157,7 +156,7 @@ impl Session {
     pub(crate) fn apply_situation(&mut self, actions: Vec<Action>, label: &str) {
         let command = match &actions[..] {
             // A task accepts only added actions.
-            [action] if !self.player.has_guide() => leader_command(&self.document.run, action),
+            [action] if !self.player.has_guide() => leader_command(self.run(), action),
             _ => None,
         };
         let Some(command) = command else {
@@ -173,10 +172,10 @@ impl Session {
             return self.insert_command(command, label, insertion);
         }
         self.apply_actions(actions, label);
-        let mut scenario = self.document.run.scenario().clone();
+        let mut scenario = self.run().scenario().clone();
         add_leader_action_time(&mut scenario, now_us);
         self.document.run.set_steps(scenario.steps);
-        self.document.tree.update_current(&self.document.run);
+        self.document.store_run_in_branch();
     }
 
     /// Adds the user's actions to the run's script. Returns false if they are to be applied to the
@@ -195,9 +194,9 @@ impl Session {
         // is anchored to the record before the cursor. Requests, message changes and actions while
         // messages are held always get a time.
         let now_us = self.player.playback.now_us();
-        let position = self.document.run.position();
-        let is_within_instant = position < self.document.run.trace().count_until(now_us)
-            || self.document.frame.mid_step;
+        let position = self.run().position();
+        let is_within_instant =
+            position < self.run().trace().count_until(now_us) || self.document.frame.mid_step;
         let is_anchored = is_within_instant
             && !self.is_holding()
             && !matches!(actions[0], Action::Message { .. } | Action::Request(_));
@@ -219,11 +218,11 @@ impl Session {
             if let Some(command) = self.held_message_command(*which, *surgery) {
                 return Some(command);
             }
-            let trace = self.document.run.trace();
+            let trace = self.run().trace();
             match *which {
                 MessageSelector::Id(id)
                     if id < trace.message_count()
-                        && trace.message(id).send < self.document.run.position() =>
+                        && trace.message(id).send < self.run().position() =>
                 {
                     let message = trace.message(id);
                     *which = MessageSelector::OnLink {
@@ -237,13 +236,13 @@ impl Session {
                 _ => {}
             }
         }
-        Some(action_command(self.document.run.scenario(), &action))
+        Some(action_command(self.run().scenario(), &action))
     }
 
     /// `in_the_past` applies unless the cursor is at the end.
     #[split_point("script", Session)]
     fn insert_command(&mut self, command: &str, label: &str, in_the_past: Insertion) {
-        let is_at_end = self.player.playback.now_us() >= self.document.run.scenario().until_us;
+        let is_at_end = self.player.playback.now_us() >= self.run().scenario().until_us;
         let insertion = if is_at_end {
             Insertion::AtEnd
         } else {
@@ -251,7 +250,7 @@ impl Session {
         };
         let edited = match self
             .script_to_extend()
-            .and_then(|script| edit::insert(&script, &self.document.run, command, insertion))
+            .and_then(|script| edit::insert(&script, self.run(), command, insertion))
         {
             Ok(edited) => edited,
             Err(error) => return self.document.script.set_problem(Some(error.message)),
@@ -264,12 +263,12 @@ impl Session {
         let mut compiled = edited.compiled;
         compiled
             .scenario
-            .set_automatic_steps_from_us(self.document.run.scenario().automatic_steps_from_us());
+            .set_automatic_steps_from_us(self.run().scenario().automatic_steps_from_us());
         let scenario = &compiled.scenario;
         let added = edited.added;
         let at_us = added
             .as_ref()
-            .and_then(|added| added.at_us(&self.document.run))
+            .and_then(|added| added.at_us(self.run()))
             .unwrap_or(scenario.until_us);
         let is_last_held =
             scenario.setup.is_holding_at(at_us) && compiled.placements.last() == added.as_ref();
@@ -286,15 +285,14 @@ impl Session {
         }
         self.view
             .overview
-            .set_latest_action(added.and_then(|added| added.record(&self.document.run)));
+            .set_latest_action(added.and_then(|added| added.record(self.run())));
         self.document.script.set_dropped(edited.dropped);
     }
 
     /// The script, unless the panel shows a text that an earlier version has compiled differently.
     fn shown_script(&self) -> Option<Rc<CompiledScript>> {
         self.script().ok().filter(|script| {
-            self.document
-                .run
+            self.run()
                 .scenario()
                 .last_script()
                 .is_none_or(|text| text == script.text())
@@ -305,32 +303,30 @@ impl Session {
     pub(crate) fn current_command(&self) -> Option<Placement> {
         let script = self.shown_script()?;
         let selected =
-            self.view.selection.selected()[0].filter(|id| *id < self.document.run.trace().len());
+            self.view.selection.selected()[0].filter(|id| *id < self.run().trace().len());
         // Where lines overlap, the latest one need not be the event's cause.
         if let Some(id) = selected {
-            let first = origin(self.document.run.trace(), id);
+            let first = origin(self.run().trace(), id);
             let mut placements = script.placements.iter();
             if let Some(cause) =
-                placements.find(|placement| placement.record(&self.document.run) == Some(first))
+                placements.find(|placement| placement.record(self.run()) == Some(first))
             {
                 return Some(cause.clone());
             }
         }
         let now_us = selected.map_or(self.player.playback.now_us(), |id| {
-            self.document.run.trace().record(id).at_us
+            self.run().trace().record(id).at_us
         });
         let passed = script.placements.iter().filter_map(|placement| {
             Some((
-                placement
-                    .at_us(&self.document.run)
-                    .filter(|us| *us <= now_us)?,
+                placement.at_us(self.run()).filter(|us| *us <= now_us)?,
                 placement,
             ))
         });
         let rank = |(us, placement): &(u64, &Placement)| {
             (
                 *us,
-                *us == now_us && placement.event(&self.document.run) == selected,
+                *us == now_us && placement.event(self.run()) == selected,
                 placement.has_action(),
             )
         };
@@ -341,11 +337,11 @@ impl Session {
 
     /// The reply to a command or its refusal, if the cursor has passed it.
     pub(crate) fn result_of(&self, command: &Placement) -> Option<String> {
-        let trace = self.document.run.trace();
-        let first = command.record(&self.document.run)?;
+        let trace = self.run().trace();
+        let first = command.record(self.run())?;
         let result = match trace.record(first).kind {
             RecordKind::Refused => first,
-            RecordKind::Request => command.reply(&self.document.run)?,
+            RecordKind::Request => command.reply(self.run())?,
             _ => return None,
         };
         Some(crate::session::descriptions::event_description(
@@ -393,14 +389,14 @@ impl Session {
         };
         self.lanes()
             .into_iter()
-            .flat_map(|node| self.document.run.in_transit_to(node))
+            .flat_map(|node| self.run().in_transit_to(node))
             .find(is_meant)
-            .map(|message| message_command(&self.document.run, message, fate))
+            .map(|message| message_command(self.run(), message, fate))
     }
 
     /// A title in a script is the user's own, so an example's outdated title must not get there.
     fn script_to_extend(&self) -> Result<Rc<CompiledScript>, ScriptError> {
-        let scenario = self.document.run.scenario();
+        let scenario = self.run().scenario();
         if !scenario.has_outdated_title() || self.player.has_guide() {
             return self.script();
         }
@@ -424,15 +420,15 @@ impl Viewer<'_> {
             return;
         }
         let placement = placement_at(&script, offset);
-        let at_us = placement.and_then(|placement| placement.at_us(&self.document.run));
+        let at_us = placement.and_then(|placement| placement.at_us(self.run()));
         if let Some(at_us) = at_us.filter(|us| {
-            (self.player.playback.now_us()..=self.document.run.scenario().until_us).contains(us)
+            (self.player.playback.now_us()..=self.run().scenario().until_us).contains(us)
         }) {
             self.start_long_seek(at_us as f64);
         }
-        let event = placement.and_then(|placement| placement.event(&self.document.run));
+        let event = placement.and_then(|placement| placement.event(self.run()));
         self.view_mut().selection.select(event);
-        if let Some(first) = placement.and_then(|placement| placement.record(&self.document.run)) {
+        if let Some(first) = placement.and_then(|placement| placement.record(self.run())) {
             let events = consequences(self.run().trace(), first);
             self.view_mut().selection.set_command_events(events);
         }
@@ -442,7 +438,7 @@ impl Viewer<'_> {
             let at = self
                 .view
                 .viewport
-                .position_of(&self.document.run, &self.document.index, id);
+                .position_of(self.run(), &self.document.index, id);
             self.view_mut().viewport.centre_if_hidden(at);
         }
     }

@@ -170,6 +170,18 @@ impl Viewer<'_> {
         }
     }
 
+    /// Resets everything that refers to the records or lanes of a run that has been replaced.
+    pub(in crate::session) fn forget_records(&mut self) {
+        let lane_count = self.run().names().len();
+        let view = self.view_mut();
+        view.selection.set_hover(None);
+        view.selection.select(None);
+        view.cut.take_if(|cut| cut.lane_count() != lane_count);
+        if let Some(search) = view.search.take() {
+            self.start_search(search.text().into());
+        }
+    }
+
     /// Brings the search and the cut up to date with the trace.
     pub(in crate::session) fn refresh_tools(&mut self) {
         let (view, document) = self.view_and_document();

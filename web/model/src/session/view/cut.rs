@@ -43,7 +43,7 @@ impl CutTool {
         self.selected_lane = selected_lane;
     }
 
-    pub(in crate::session) fn lane_count(&self) -> usize {
+    pub(super) fn lane_count(&self) -> usize {
         self.handles.len()
     }
 

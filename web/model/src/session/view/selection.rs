@@ -141,7 +141,7 @@ impl Selection {
         self.highlighted = events;
     }
 
-    pub(in crate::session) fn set_hover(&mut self, hover: Option<RecordId>) {
+    pub(super) fn set_hover(&mut self, hover: Option<RecordId>) {
         self.hover = hover;
     }
 
