@@ -155,7 +155,7 @@ fn show(page: &mut Page, source: String) {
         _ => {}
     }
     let text = text.to_string();
-    page.store.change(|s| s.player.playback.pause());
+    page.store.view(|s| s.player_mut().playback.pause());
     page.experiment.is_open = true;
     page.on_start_screen = false;
     page.experiment.saved = page.work.items(Some(Kind::Experiment));

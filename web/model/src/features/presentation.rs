@@ -114,7 +114,7 @@ pub(crate) fn go_to_slide(page: &mut Page, slide: SlideTarget) -> Result<(), Str
     }
     let was_animating = page.guide.skip_animation(&page.store);
     let was_playing = page.store.read().player.playback.is_playing();
-    page.store.change(|s| s.player.playback.pause());
+    page.store.view(|s| s.player_mut().playback.pause());
     page.presentation.has_begun = true;
     page.notices.dismiss();
 

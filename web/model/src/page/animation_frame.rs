@@ -181,7 +181,7 @@ impl Page {
         };
         let first_effect = self
             .store
-            .change(|s| s.player.playback.take_effect_description());
+            .view(|s| s.player_mut().playback.take_effect_description());
 
         if let Some(violation) = violation {
             self.announce_violation(violation.rule, &violation.explain);
@@ -239,7 +239,7 @@ impl Page {
         }
         let has_guide = self.guide.player.is_some();
         if self.store.read().player.has_guide() != has_guide {
-            self.store.change(|s| s.player.set_has_guide(has_guide));
+            self.store.view(|s| s.player_mut().set_has_guide(has_guide));
         }
         let is_reframed = self.store.read().needs_framing();
         if is_reframed {

@@ -75,7 +75,7 @@ impl Page {
         };
         if matches!(&message, Message::Command(command) if command.policy().part.is_none()) {
             // It must happen at the time that the user has chosen.
-            self.store.change(|s| s.player.playback.pause());
+            self.store.view(|s| s.player_mut().playback.pause());
         }
         // The run may be replaced during the download.
         let message = match message {

@@ -35,10 +35,16 @@ impl Page {
         if moves_cursor {
             self.guide.clear_animation_goal();
         }
+        let run_before = self.store.read().document.scenario_cache_key();
         let is_refused = effect == Effect::EditsScript && script::refuse_if_draft_has_error(self);
         if !is_refused {
             self.route(command);
         }
+        debug_assert!(
+            effect != Effect::Views
+                || run_before == self.store.read().document.scenario_cache_key(),
+            "a command whose policy says that it only views has changed the run"
+        );
 
         if !keeps_start_screen {
             self.on_start_screen = false;
@@ -51,9 +57,9 @@ impl Page {
     )]
     fn route(&mut self, command: Command) {
         match command {
-            Command::Player(command) => self.handle_player_command(command),
-            Command::Live(command) => self.handle_live_command(command),
-            Command::View(command) => self.handle_view_command(command),
+            Command::Player(command) => self.route_player_command(command),
+            Command::Live(command) => self.route_live_command(command),
+            Command::View(command) => self.route_view_command(command),
             Command::Layout(command) => self.handle_layout_command(command),
             Command::Screen(command) => self.handle_screen_command(command),
             Command::ToggleCut => self.toggle_cut(),
@@ -133,7 +139,7 @@ impl Page {
         }
     }
 
-    fn handle_player_command(&mut self, command: PlayerCommand) {
+    fn route_player_command(&mut self, command: PlayerCommand) {
         if command == PlayerCommand::TogglePlay {
             self.throttle.restart_clock();
         }
@@ -141,7 +147,7 @@ impl Page {
         self.dialogs.context_menu = None;
     }
 
-    fn handle_live_command(&mut self, command: LiveCommand) {
+    fn route_live_command(&mut self, command: LiveCommand) {
         if command == LiveCommand::KeepRunning {
             self.throttle.restart_clock();
         }
@@ -153,7 +159,7 @@ impl Page {
         self.dialogs.context_menu = None;
     }
 
-    fn handle_view_command(&mut self, command: ViewCommand) {
+    fn route_view_command(&mut self, command: ViewCommand) {
         use ViewCommand::{
             CompareWith, Explain, Highlight, Hover, HoverCompared, HoverMessage, Select,
         };
@@ -207,7 +213,7 @@ impl Page {
         // Opening a menu pauses playback. A live run is not paused, because it is suspended while
         // the menu is open and continues afterwards.
         if menu.is_some() && !self.store.read().player.playback.is_live() {
-            self.store.change(|s| s.player.playback.pause());
+            self.store.view(|s| s.player_mut().playback.pause());
         }
         self.dialogs.context_menu = menu;
     }

@@ -225,7 +225,7 @@ impl Page {
         let orientation = session.view.lane_settings.orientation();
         self.replace_session(session, "open a link".into());
         self.store
-            .change(|s| s.view.lane_settings.set_orientation(orientation));
+            .view(|s| s.view_mut().lane_settings.set_orientation(orientation));
         if let Some(history) = history {
             self.store.change(|s| s.document.undo_history = history);
         }

@@ -66,7 +66,7 @@ pub struct Document {
     /// Whether a guide is making the current changes.
     is_guide_acting: bool,
     /// Whether a call to `window.lightcone` is making the current changes.
-    is_script_acting: bool,
+    is_api_acting: bool,
 }
 
 impl Document {
@@ -90,7 +90,7 @@ impl Document {
             run_cache: RunCache::default(),
             undo_history: UndoHistory::default(),
             is_guide_acting: false,
-            is_script_acting: false,
+            is_api_acting: false,
             run,
         }
     }
@@ -124,12 +124,12 @@ impl Document {
         self.is_guide_acting
     }
 
-    pub(super) fn is_script_acting(&self) -> bool {
-        self.is_script_acting
+    pub(super) fn is_api_acting(&self) -> bool {
+        self.is_api_acting
     }
 
     pub(super) fn is_user_acting(&self) -> bool {
-        !self.is_guide_acting && !self.is_script_acting
+        !self.is_guide_acting && !self.is_api_acting
     }
 
     /// Makes the time that has passed in a live run part of the scenario.

@@ -5,7 +5,8 @@ use super::{Document, Player, Session, View};
 use std::ops::Deref;
 
 /// Reads the whole session, and changes the player, the view and the cursor. Only this file can
-/// reach the session behind it, so no other can change the document through it.
+/// reach the session behind it, so no other can change the document through it. That is why it
+/// must not implement `DerefMut`.
 pub struct Viewer<'a>(&'a mut Session);
 
 impl Session {

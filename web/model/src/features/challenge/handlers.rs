@@ -95,7 +95,7 @@ pub(crate) fn check_solved(page: &mut Page) -> bool {
         .state
         .change(|c| c.record_solution(&page.store.read()));
     save(page);
-    page.store.change(|s| s.player.playback.pause());
+    page.store.view(|s| s.player_mut().playback.pause());
     if let Some(message) = message {
         page.notices.info(message);
     }

@@ -55,7 +55,7 @@ pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
         ExerciseCommand::Select(exercise_id) => page.documents.exercise_id = Some(exercise_id),
         ExerciseCommand::Close => page.documents.exercise_id = None,
         ExerciseCommand::ClassSheets { open } => {
-            page.store.change(|s| s.player.playback.pause());
+            page.store.view(|s| s.player_mut().playback.pause());
             page.documents.sheets_open = open;
             page.documents.exercise_id = None;
         }
@@ -93,7 +93,7 @@ pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
 }
 
 pub(crate) fn show_report_dialog(page: &mut Page, open: bool) {
-    page.store.change(|s| s.player.playback.pause());
+    page.store.view(|s| s.player_mut().playback.pause());
     page.export.dialog_options = None;
     page.documents.report_open = open;
 }

@@ -66,7 +66,7 @@ pub(crate) fn handle(page: &mut Page, command: ExploreCommand) {
 }
 
 fn start_search(page: &mut Page, job: &Job) {
-    page.store.change(|s| s.player.playback.pause());
+    page.store.view(|s| s.player_mut().playback.pause());
     page.notices.dismiss();
     page.explore.worker = WorkerRole::Search.spawn(page, job);
     if page.explore.worker.is_none() {

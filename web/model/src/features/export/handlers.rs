@@ -125,7 +125,7 @@ pub(crate) fn handle(page: &mut Page, command: ExportCommand) {
 }
 
 fn open_dialog(page: &mut Page, file: Option<ImportedFile>) {
-    page.store.change(|s| s.player.playback.pause());
+    page.store.view(|s| s.player_mut().playback.pause());
     let s = page.store.read();
     let mut options = page
         .export

@@ -355,7 +355,7 @@ fn select_mentioned_event(page: &mut Page, event_ref: &str) -> Result<(), String
     let id = EventRef::parse(event_ref)?.require(&simulate_to_end(page.store.read().run()))?;
     if id < page.store.read().run().trace().len() {
         page.store
-            .change(|s| s.view.selection.set_selected([Some(id), None]));
+            .view(|s| s.view_mut().selection.set_selected([Some(id), None]));
     }
     Ok(())
 }

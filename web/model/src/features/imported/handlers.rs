@@ -93,7 +93,7 @@ pub(crate) fn handle(page: &mut Page, command: ImportedCommand) {
 
 /// Gives the screen to the file that was just opened.
 pub(crate) fn show(page: &mut Page) {
-    page.store.change(|s| s.player.playback.pause());
+    page.store.view(|s| s.player_mut().playback.pause());
     page.on_start_screen = false;
     page.experiment.close();
     page.reset_screen();

@@ -218,7 +218,7 @@ impl Session {
         let now_us = self.player.playback.now_us();
         self.document.simulate_actions(&actions, now_us);
         if let Some(before) = &run_without_actions
-            && !self.document.is_script_acting
+            && !self.document.is_api_acting
         {
             self.document.drop_impossible_actions(before);
         }
@@ -234,7 +234,7 @@ impl Session {
         if resumes {
             self.player.playback.set_playing(true);
             // Extend the run, because the effect may wait for a timer: a disk, a bus, an election.
-            if self.document.is_script_acting && self.document.has_timers() {
+            if self.document.is_api_acting && self.document.has_timers() {
                 self.extend_run();
             }
         }
@@ -262,9 +262,9 @@ impl Session {
     /// Applies an action from `window.lightcone`, which extends a finished run by a fixed time.
     pub fn apply_action_json(&mut self, text: &str) -> Result<(), InputError> {
         let action = self.run().scenario().read_action(text)?;
-        self.document.is_script_acting = true;
+        self.document.is_api_acting = true;
         self.apply_action(action);
-        self.document.is_script_acting = false;
+        self.document.is_api_acting = false;
         Ok(())
     }
 

@@ -1,4 +1,4 @@
-//! Moves through a document without changing it.
+//! Moves through a document without changing what the user has made.
 
 use super::Document;
 use lightcone_trace::RecordId;

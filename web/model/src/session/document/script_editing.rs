@@ -145,7 +145,7 @@ impl Session {
         // Guides and `window.lightcone` act on the run itself, because they rely on exact times. So
         // does a live or presented run, whose script gets its lines afterwards.
         let is_timed = self.is_growing() || self.stands_still();
-        let needs_run = self.document.is_guide_acting || self.document.is_script_acting || is_timed;
+        let needs_run = self.document.is_guide_acting || self.document.is_api_acting || is_timed;
         let uses_script = self.document.has_script() || self.is_holding();
         uses_script && !needs_run
     }

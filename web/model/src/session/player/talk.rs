@@ -127,7 +127,7 @@ impl Session {
     /// abandoned attempt, and all of them once the speaker makes the requests. After a fault the
     /// prepared ones stay, since they show what the fault changes.
     pub(in crate::session) fn drop_unwanted_actions(&mut self, actions: &[Action]) {
-        let is_by_speaker = !self.player.has_guide() && !self.document.is_script_acting();
+        let is_by_speaker = !self.player.has_guide() && !self.document.is_api_acting();
         let (Some(talk), true) = (&self.player.talk, is_by_speaker) else {
             return;
         };

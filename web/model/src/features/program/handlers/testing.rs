@@ -70,7 +70,7 @@ pub(super) fn start(page: &mut Page) {
         program.tests
     };
     let [processes, tests] = [program.processes, tests].map(|text| text.map(String::from));
-    page.store.change(|s| s.player.playback.pause());
+    page.store.view(|s| s.player_mut().playback.pause());
     page.notices.dismiss();
     let report = TestReport::default();
     page.program.tests = Some(Rc::new(TestRun {
