@@ -17,6 +17,8 @@ declare const mermaid: Mermaid;
 const TEXTS = ['a;b #1 %% end', '<b>bold</b> & "so"', 'wrap: -->> $$x^2$$', 'end\nNote over P1: no'];
 
 async function withMermaid(page: Page): Promise<void> {
+  // A shared page has a content security policy.
+  await page.goto('about:blank');
   await page.setContent('<main></main>');
   await page.addScriptTag({ path: createRequire(import.meta.url).resolve('mermaid/dist/mermaid.min.js') });
   await page.evaluate(() => mermaid.initialize({ startOnLoad: false, maxTextSize: 1e7 }));
