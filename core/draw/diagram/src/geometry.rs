@@ -21,6 +21,7 @@ impl Rect {
         self.y + self.h
     }
 
+    #[inline]
     pub fn overlaps(&self, other: &Rect) -> bool {
         self.x < other.right()
             && other.x < self.right()

@@ -409,13 +409,13 @@ impl Painter {
 
             for (rect, place_penalty) in self.places_beside(line, size) {
                 let limit = best.map_or(CROWDED_COST, |best| best.cost);
-                let cost = self
-                    .placer
-                    .cost_below(&rect, place_penalty + penalty, limit);
-                let Some(cost) = cost else { continue };
-                if !self.placer.is_off_arrows(&rect) {
+                let penalty = place_penalty + penalty;
+                if penalty >= limit || !self.placer.is_off_arrows(&rect) {
                     continue;
                 }
+                let Some(cost) = self.placer.cost_below(&rect, penalty, limit) else {
+                    continue;
+                };
                 // The slowest test comes last.
                 let cost = cost + self.ambiguity_penalty(rect, number);
                 if cost < limit {

@@ -366,20 +366,27 @@ impl Painter {
         // A letter has no shorter wording, so in a narrow band it squeezes between the marks.
         let is_squeezed = is_letter && !self.is_vertical() && band.w < w + 2.0 * MARK_SPACING;
         let margin = if is_squeezed { 0.0 } else { 3.5 };
-        // The lane itself costs the same everywhere, so it does not count.
-        let place_at = |x: f32| {
-            let penalty = (x - preferred_x).abs() * 0.000_3 - LANE_COST;
-            (rect_at(x).padded(margin, 0.0), penalty)
-        };
         let cheapest = |xs: &mut dyn Iterator<Item = f32>| {
-            let mut uncovered = xs.map(place_at).filter(|(rect, _)| {
-                self.placer.cover(rect) <= LANE_COST && self.placer.is_off_arrows(rect)
-            });
-            let place = match search {
-                Search::Any => uncovered.next(),
-                Search::Cheapest => self.placer.cheapest(&mut uncovered, FORBIDDEN),
-            };
-            place.map(|(rect, _)| rect)
+            let mut best: Option<(Rect, f32)> = None;
+            for x in xs {
+                let penalty = (x - preferred_x).abs() * 0.000_3;
+                let limit = best.map_or(FORBIDDEN, |(_, cost)| cost);
+                let rect = rect_at(x).padded(margin, 0.0);
+                // The lane itself costs the same everywhere, so it does not count.
+                let is_free =
+                    || self.placer.cover(&rect) <= LANE_COST && self.placer.is_off_arrows(&rect);
+                if penalty >= limit || !is_free() {
+                    continue;
+                }
+                if search == Search::Any {
+                    return Some(rect);
+                }
+                let cost = penalty + self.placer.crossings(&rect, None);
+                if cost < limit {
+                    best = Some((rect, cost));
+                }
+            }
+            best.map(|(rect, _)| rect)
         };
 
         // This runs in every frame, and the preferred place is usually free, so try it alone first.

@@ -1,7 +1,7 @@
 //! Places labels where they cover no mark or text, and cross as few arrows as possible.
 
 use crate::scene::{Point, Rect};
-use std::ops::RangeInclusive;
+use std::ops::{ControlFlow, RangeInclusive};
 
 /// The width of a column of the lookup table, roughly that of a label.
 const COLUMN_PX: f32 = 56.0;
@@ -36,6 +36,9 @@ pub(crate) struct Size {
 struct Segment {
     from: Point,
     to: Point,
+    top: f32,
+    bottom: f32,
+    first_column: usize,
     cost: f32,
     /// The round of arrows that it belongs to.
     round: usize,
@@ -86,48 +89,73 @@ impl LabelPlacer {
     }
 
     pub fn add_line(&mut self, from: Point, to: Point, cost: f32, round: usize) {
-        for column in self.columns_of(from.0.min(to.0), from.0.max(to.0)) {
+        let columns = self.columns_of(from.0.min(to.0), from.0.max(to.0));
+        let segment = Segment {
+            from,
+            to,
+            top: from.1.min(to.1),
+            bottom: from.1.max(to.1),
+            first_column: *columns.start(),
+            cost,
+            round,
+        };
+        for column in columns {
             self.columns[column].long_lines += usize::from(to.0 - from.0 > 8.0 * COLUMN_PX);
-            self.columns[column].segments.push(Segment {
-                from,
-                to,
-                cost,
-                round,
-            });
+            self.columns[column].segments.push(segment);
         }
     }
 
     /// The total cost of the lines through a rectangle, except those of one round.
     pub fn crossings(&self, rect: &Rect, except: Option<usize>) -> f32 {
-        let columns = self.columns_of(rect.x, rect.right());
         let mut total = 0.0;
-        for column in columns.clone() {
-            // A line that spans several columns counts in the first one that it shares with the
-            // rectangle.
-            let is_first = |line: &&Segment| {
-                column
-                    == self
-                        .column(line.from.0.min(line.to.0))
-                        .max(*columns.start())
-            };
-            let stride = self.columns[column].long_lines / LONG_LINES_MAX + 1;
-            let lines = self.columns[column]
-                .segments
-                .iter()
-                .step_by(stride)
-                .filter(|line| shares_heights(line, rect))
-                .filter(is_first);
-            total += lines
-                .filter(|line| Some(line.round) != except && crosses(line, rect))
-                .map(|line| line.cost * stride as f32)
-                .sum::<f32>();
-        }
+        self.visit_crossings(rect, except, &mut |cost| {
+            total += cost;
+            ControlFlow::Continue(())
+        });
         total
+    }
+
+    /// Passes on the cost of each such line. A live diagram asks this thousands of times in a frame.
+    fn visit_crossings(
+        &self,
+        rect: &Rect,
+        except: Option<usize>,
+        visit: &mut dyn FnMut(f32) -> ControlFlow<()>,
+    ) {
+        let (top, bottom) = (rect.y, rect.bottom());
+        let first = self.column(rect.x);
+        for position in first..self.column(rect.right()) + 1 {
+            let column = &self.columns[position];
+            let stride = column.long_lines / LONG_LINES_MAX + 1;
+            let mut next = 0;
+            while let Some(line) = column.segments.get(next) {
+                next += stride;
+                // A column spans all lanes, so the heights rule out most of its lines.
+                if line.bottom < top || line.top > bottom || Some(line.round) == except {
+                    continue;
+                }
+                // A line that spans several columns counts in the first one that it shares with the
+                // rectangle.
+                let is_first = position == first || position == line.first_column;
+                if is_first && crosses(line, rect) && visit(line.cost * stride as f32).is_break() {
+                    return;
+                }
+            }
+        }
     }
 
     /// Whether no arrow passes through a rectangle.
     pub(crate) fn is_off_arrows(&self, rect: &Rect) -> bool {
-        self.crossings(rect, Some(NO_ROUND)) == 0.0
+        let mut is_off = true;
+        self.visit_crossings(rect, Some(NO_ROUND), &mut |cost| {
+            is_off = cost == 0.0;
+            if is_off {
+                ControlFlow::Continue(())
+            } else {
+                ControlFlow::Break(())
+            }
+        });
+        is_off
     }
 
     /// The cost of the dearest area under a rectangle; [`FORBIDDEN`] if it sticks out of the
@@ -138,13 +166,15 @@ impl LabelPlacer {
         {
             return FORBIDDEN;
         }
-        let areas = self.columns[self.columns_of(rect.x, rect.right())]
-            .iter()
-            .flat_map(|column| &column.areas);
-        areas
-            .filter(|(area, _)| area.overlaps(rect))
-            .map(|(_, cost)| *cost)
-            .fold(0.0, f32::max)
+        let mut dearest = 0.0;
+        for column in &self.columns[self.columns_of(rect.x, rect.right())] {
+            for (area, cost) in &column.areas {
+                if *cost > dearest && area.overlaps(rect) {
+                    dearest = *cost;
+                }
+            }
+        }
+        dearest
     }
 
     /// The whole cost of a place, unless it reaches `limit`.
@@ -204,13 +234,6 @@ impl LabelPlacer {
         self.reserve(rect.padded(MARGIN_PX, 0.0));
         Some(rect)
     }
-}
-
-/// A column spans all lanes, so this quick test rules out most of its lines.
-fn shares_heights(line: &Segment, rect: &Rect) -> bool {
-    let is_above = line.from.1 < rect.y && line.to.1 < rect.y;
-    let is_below = line.from.1 > rect.bottom() && line.to.1 > rect.bottom();
-    !is_above && !is_below
 }
 
 /// Whether a line passes through a rectangle.
