@@ -128,21 +128,21 @@ impl RunRow<'_> {
 
     /// Whether the steps' sentences name their events. A number beside an event is then not needed,
     /// and would look like a Lamport clock. Only a figure puts the name before an author's sentence.
+    ///
+    /// A step without a name, such as a partition or a loss, needs its number. Then all get theirs.
     fn steps_name_events(&self) -> bool {
-        let mut events = self.view.excerpt.events.iter();
-        // Only its number could point at a step that happens on no lane, such as a partition.
-        let needs_number = |event: &KeyEvent| {
-            let record = (event.id < self.trace.len()).then(|| self.trace.record(event.id));
-            event.step.figure
-                && record.is_some_and(|record| {
-                    matches!(record.kind, RecordKind::Partition | RecordKind::Heal)
-                })
-        };
-        !events.clone().any(needs_number)
-            && self.index.hints.run.features_clocks
+        let is_violation =
+            |id| id < self.trace.len() && self.trace.record(id).kind == RecordKind::Violation;
+        let mut events = self
+            .view
+            .excerpt
+            .events
+            .iter()
+            .filter(|event| event.step.figure && !is_violation(event.id));
+        self.index.hints.run.features_clocks
             && self.view.folded
             && (self.view.labels != ClockLabels::None || self.run.has_event_names())
-            && events.any(|event| event.drawn_name(self.run, self.index).is_some())
+            && events.all(|event| event.drawn_name(self.run, self.index).is_some())
     }
 
     /// Whether a step needs neither a number nor a line among the lanes.
