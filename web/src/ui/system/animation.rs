@@ -90,8 +90,8 @@ impl SystemAnimation {
         }
 
         for (element, dial) in children(&self.0.dials_element).zip(&picture.dials) {
-            // Each change makes the browser paint the whole view again, so it waits for a whole pixel.
-            let length = dial.remaining_px(now_us).round();
+            // Round to quarters of a pixel, so that many frames leave the attribute as it is.
+            let length = (4.0 * dial.remaining_px(now_us)).round() / 4.0;
             // One dash for the remaining time, and a gap that is longer than any dial.
             let dashes = format!("{} 9999", format_number(length));
             update_attribute(&element, "stroke-dasharray", &dashes);
