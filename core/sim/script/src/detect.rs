@@ -23,6 +23,13 @@ pub fn lab_id(text: &str) -> Option<&str> {
         .map(|line| line.rest.text)
 }
 
+/// The id of a script's lab, as far as the text tells it. Without a `lab` line, calls of curl choose
+/// the lab by their paths, and only the labs themselves know those.
+pub fn lab_id_or_default(labs: Labs, text: &str) -> Option<&str> {
+    let calls_curl = || body(&lines(text)).any(|line| curl::command_of(line.whole).is_some());
+    lab_id(text).or_else(|| (!calls_curl()).then(|| labs.native[0].summary().id))
+}
+
 /// Whether a `lab` line names the user's Python file.
 pub fn is_program_file(lab_id: &str) -> bool {
     lab_id.to_lowercase().ends_with(".py")

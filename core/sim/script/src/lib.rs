@@ -44,7 +44,7 @@ mod words;
 pub use compat::{compile_first_edition, compile_second_edition, compile_third_edition};
 pub use complete::{common_commands, complete};
 pub use correction::{Correction, correct};
-pub use detect::{is_program_file, is_script, lab_id, title};
+pub use detect::{is_program_file, is_script, lab_id, lab_id_or_default, title};
 pub use highlight::{Token, TokenKind, highlight};
 pub use messages::{MessageFate, describe_message, describe_obstacle, message_command};
 pub use placement::Placement;

@@ -113,9 +113,7 @@ fn for_link_target(platform: &dyn Platform, target: &LinkTarget, fragment: &str)
         }
         LinkTarget::Run(json) => vec![lab_part(platform.labs(), lab_id_in_json(json))],
         LinkTarget::Script(text) => {
-            // Without a `lab` line, the calls of curl choose the lab.
-            let default = (!text.contains("curl")).then(|| platform.labs().native[0].summary().id);
-            let lab = script::lab_id(text).or(default);
+            let lab = script::lab_id_or_default(platform.labs(), text);
             vec![lab_part(platform.labs(), lab), Part::SCRIPT]
         }
         LinkTarget::Guide(_) => vec![lab_part(
