@@ -23,8 +23,6 @@ const BUTTON_WIDTH_MIN_PX: f32 = 53.0;
 const TRACK_LINE_PX: usize = 15;
 const TRACK_LINES_MAX: usize = 3;
 const NAME_FONT_PX: f32 = 12.5;
-/// The least room between two names.
-const NAME_GAP_PX: f32 = 5.0;
 const NUMBER_COLUMN_PX: f32 = 24.0;
 /// Lines that are further apart stand beside different events.
 const LEADING_MAX_PX: f32 = 16.0;
@@ -128,7 +126,7 @@ fn lane_headings(s: &Session, rows: &Rows, props: &Props) -> Html {
     // Names that would collide alternate between two lines.
     let is_staggered = lanes
         .iter()
-        .any(|lane| text_width(&lane.name, NAME_FONT_PX, true) + NAME_GAP_PX > width);
+        .any(|lane| text_width(&lane.name, NAME_FONT_PX, true) + LaneHeading::GAP_PX > width);
 
     let heading = |(position, lane): (usize, &&LaneHeading)| {
         let room = if is_staggered { 2.0 * width } else { width };

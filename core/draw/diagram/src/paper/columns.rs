@@ -3,6 +3,7 @@
 use super::graph::room_for_chip;
 use super::rows::TextStyle;
 use super::{Style, TEXT_COLUMN_WIDTH_MIN};
+use crate::LaneHeading;
 use crate::content::{Content, Side};
 use crate::lanes::Lane;
 use crate::layout::Font;
@@ -38,7 +39,6 @@ const NAME_FONT: Font = Font::PLAIN.bold();
 const NAME_ROW_PX: f32 = 15.0;
 /// Names that would collide alternate between up to this many rows.
 const NAME_ROWS_MAX: usize = 3;
-const NAME_GAP: f32 = 5.0;
 
 /// A text above the lanes.
 pub(super) struct Heading {
@@ -140,7 +140,7 @@ impl Columns {
 
         let tracks = lanes.iter().flat_map(|lane| &lane.track);
         let widest = tracks.fold(0.0, |widest: f32, track| {
-            widest.max(Font::SMALL.width(&track.label) + NAME_GAP)
+            widest.max(Font::SMALL.width(&track.label) + LaneHeading::GAP_PX)
         });
         let track_spacing = widest
             .clamp(TRACK_SPACING_MIN, TRACK_SPACING_MAX)
@@ -198,7 +198,7 @@ impl Columns {
             if rows == NAME_ROWS_MAX {
                 let neighbours = [position.wrapping_sub(rows), position + rows].map(x_of);
                 let distances = neighbours.into_iter().flatten().map(|at| (at - x).abs());
-                room = room.min(distances.fold(f32::MAX, f32::min) - NAME_GAP);
+                room = room.min(distances.fold(f32::MAX, f32::min) - LaneHeading::GAP_PX);
             }
             let text = font.abbreviate(text, room);
             let baseline = self.top + NAME_ROW_PX * (position % rows + 1) as f32;
@@ -248,7 +248,7 @@ fn rows_needed(texts: &[Title<'_>], font: Font) -> usize {
     let fits = |rows: &usize| {
         let mut pairs = texts.iter().zip(texts.iter().skip(*rows));
         pairs.all(|((_, left_x, left), (_, right_x, right))| {
-            (font.width(left) + font.width(right)) / 2.0 + NAME_GAP <= right_x - left_x
+            (font.width(left) + font.width(right)) / 2.0 + LaneHeading::GAP_PX <= right_x - left_x
         })
     };
     (1..NAME_ROWS_MAX).find(fits).unwrap_or(NAME_ROWS_MAX)

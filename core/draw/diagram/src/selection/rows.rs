@@ -65,6 +65,11 @@ pub struct LaneHeading {
     pub tracks: Vec<(f32, String)>,
 }
 
+impl LaneHeading {
+    /// The least room between two names.
+    pub const GAP_PX: f32 = 5.0;
+}
+
 /// The state of playback, and the part of the rows that is painted.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[non_exhaustive]

@@ -140,14 +140,15 @@ fn transitions(
     transitions
 }
 
-fn note(ctx: &Ctx, line: Option<&Line>, accesses: &Accesses) -> String {
+fn note(ctx: &Ctx, machine: &StateMachine, line: Option<&Line>, accesses: &Accesses) -> String {
     let mut note = format!(
         "{}. A label gives the event, then the cache's action on the bus.",
         capitalised(ctx.setup.protocol().name())
     );
-    let has_clean_transfer = table_edges(ctx)
+    let has_clean_transfer = machine
+        .transitions
         .iter()
-        .any(|edge| edge.label(ctx).ends_with(CLEAN_TRANSFER));
+        .any(|transition| transition.label.ends_with(CLEAN_TRANSFER));
     if has_clean_transfer {
         note += &format!(" {CLEAN_TRANSFER}: one cache may supply its clean copy.");
     }
@@ -190,7 +191,7 @@ pub(crate) fn state_machine(
         None => machine.clone(),
     }));
     machine.inputs = accesses.descriptions();
-    machine.note = note(ctx, line, &accesses);
+    machine.note = note(ctx, &machine, line, &accesses);
     machine
 }
 
