@@ -10,6 +10,7 @@ mod conditions;
 mod division;
 mod drawing;
 mod grouping;
+mod groups;
 mod passages;
 mod silence;
 mod summary;
@@ -19,12 +20,13 @@ pub(crate) use actions::explain_action;
 pub use commentary::Commentator;
 pub use division::handler_of;
 pub use drawing::is_drawing;
+pub use groups::{COMPETING_CLIENTS_MIN, clients_of, divides, needs_own_lanes};
 
 use crate::Run;
 use causal::CausalNarrator;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeLog, NarratorQuery, Sentence, Wording, log_for_clocks, sentences,
-    set_planned_faults,
+    set_own_lanes,
 };
 use lightcone_protocol::erased::DynNarrator;
 use lightcone_spec::ClockLabels;
@@ -196,6 +198,26 @@ impl fmt::Debug for StoryBuilder {
     }
 }
 
+/// A text with the names that the steps give to messages, in place of ids such as `P2#1`. It stays
+/// as it is if `builder` has read another trace.
+pub fn with_names_of_steps(builder: &StoryBuilder, run: &Run, text: &str) -> String {
+    let StoryBuilder { log, narrator, .. } = builder;
+    let is_current = run
+        .trace()
+        .has_kept(log.record_count(), builder.trace_revision);
+    let reworded = match narrator {
+        AnyNarrator::Lab(narrator) if is_current => {
+            let query = NarratorQuery::Violation(text);
+            let store = &run.store;
+            store
+                .machine
+                .ask_narrator(&**narrator, store.records(), log, query)
+        }
+        _ => None,
+    };
+    reworded.map_or_else(|| text.into(), |wording| wording.text)
+}
+
 impl StoryBuilder {
     /// How many of the last steps new records may still join, split or fold.
     pub const OPEN_STEPS: usize = 3;
@@ -295,7 +317,7 @@ impl StoryBuilder {
 
     fn read_until(&mut self, run: &Run, end: RecordId) {
         let log = Arc::make_mut(&mut self.log);
-        set_planned_faults(log, conditions::has_faults(run));
+        set_own_lanes(log, groups::main_group_needs_own_lanes(run));
         let records = run.store.records();
         let first_new = log.episodes().len() as u32;
         match &mut self.narrator {

@@ -13,8 +13,8 @@ mod wording;
 pub use clause::{Clause, PlacedClause, Sentence, with_terse_form, write_placed, write_sentences};
 pub use faults::FaultState;
 pub use log::{
-    Episode, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Prominence, has_planned_faults,
-    log_for_clocks, set_planned_faults, tells_lamport_clocks,
+    Episode, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Prominence, has_own_lanes,
+    log_for_clocks, set_own_lanes, tells_lamport_clocks,
 };
 pub use wording::{
     Wording, agree, count_in_words, join_with_and, loss_reason, sentences, short_list,
@@ -111,7 +111,8 @@ pub trait Narrator<P: Protocol>: DynClone {
         None
     }
 
-    /// A violation's explanation in the words of the steps, if it uses others.
+    /// The explanation of a violation or of another event in the words of the steps, if it uses
+    /// others.
     fn reword_violation(&self, _cx: &CheckContext<'_, P>, _explanation: &str) -> Option<String> {
         None
     }

@@ -1,6 +1,6 @@
 //! A caption says what was run.
 
-use super::effects::{HALF, all_words, scripted};
+use super::effects::{DOWN, HALF, all_words, heights, scene, scripted};
 use crate::common::{assert_told_in_order, builtin_scenario, parse_scenario};
 use lightcone_core::engine::run;
 use lightcone_core::script::compile;
@@ -77,19 +77,27 @@ fn the_sentences_beside_lamport_clocks_give_lamport_clocks() {
 
 #[test]
 fn a_commit_is_told_by_the_lane_that_the_figure_has() {
-    let start = "lab raft-lock\nclient_A acquire a";
-    assert_told_in_order(start, &["The lock manager commits client_A's request"]);
-    assert_told_in_order(
-        &format!("{start}\ncrash S1"),
-        &["S5 commits client_A's request"],
-    );
+    let two_clients = "client_A acquire a; client_B acquire b";
+    for (script, lane) in [
+        (two_clients.to_string(), "Lock manager"),
+        (format!("{two_clients}; crash client_B"), "Lock manager"),
+        (format!("{two_clients}; isolate client_B"), "Lock manager"),
+        (format!("{two_clients}; crash S1"), "S5"),
+        ("client_A acquire a".into(), "S5"),
+    ] {
+        let script = format!("lab raft-lock; {script}").replace("; ", "\n");
+        let subject = lane.replace("Lock", "The lock");
+        assert_told_in_order(&script, &[&format!("{subject} commits client_A's request")]);
+        let figure = scene(&script, DOWN);
+        assert!(!heights(&figure, lane).is_empty(), "{script}");
+    }
 }
 
 #[test]
 fn simultaneous_requests_are_at_one_height_although_they_take_two_steps() {
     let (run, index) =
         scripted("lab total-order; P1 multicast a & P2 multicast b & P3 multicast c");
-    let figure = super::paper::figure(&run, &index, super::effects::DOWN);
+    let figure = super::paper::figure(&run, &index, DOWN);
     assert!(!figure.text.steps[0].contains("P3 multicasts"));
     let mut arrows = figure.scene.arrows.clone();
     arrows.retain(|arrow| arrow.message < 6);

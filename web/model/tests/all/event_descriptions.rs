@@ -115,3 +115,21 @@ fn every_event_of_every_built_in_scenario_has_a_plain_heading_and_a_reason() {
         }
     }
 }
+
+#[test]
+fn why_calls_a_message_what_the_diagram_calls_it() {
+    for (lab, id, expected) in [
+        ("queue", "dead-letter", "“tea” is a dead letter"),
+        (
+            "total-order",
+            "no-tiebreak",
+            "P1 delivered A first, but P2 delivered B first.",
+        ),
+    ] {
+        let tab = Tab::at_end(lab, id);
+        let s = tab.session();
+        let answer = s.explanation(s.explained_event().unwrap()).unwrap();
+        let sentence = s.view.story.with_names(s.run(), &answer.sentence);
+        assert!(sentence.starts_with(expected), "{sentence}");
+    }
+}

@@ -276,6 +276,7 @@ fn render_short_answer(s: &Session, id: RecordId, what: Html) -> Html {
             .map(|(_, text, _)| text)
             .or_else(|| general_reason(s.run(), id))
     });
+    let answer = answer.map(|text| s.view.story.with_names(s.run(), &text));
 
     // The list of steps already says what has happened. Beside the editor there is no list.
     let is_pointed_at =
@@ -352,7 +353,7 @@ fn render_explanation(
     html! {
         <>
             <p class={classes!("why", is_violation.then_some("bad"))}>
-                { with_glossary_terms(explanation.sentence.clone()) }
+                { with_glossary_terms(s.view.story.with_names(s.run(), &explanation.sentence)) }
             </p>
             if !explanation.arrows.is_empty() {
                 <ul class="evidence" aria-label="Messages behind it">
@@ -384,7 +385,7 @@ fn render_reason(
                 ) }
                 { " " }
             }
-            { with_glossary_terms(text) }
+            { with_glossary_terms(s.view.story.with_names(s.run(), &text)) }
             <em>
                 { format!(" {source}") }
             </em>

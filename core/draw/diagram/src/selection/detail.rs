@@ -6,13 +6,11 @@ use crate::lanes::Lanes;
 use crate::overview::untold::{Stretch, untold_stretches};
 use crate::overview::{OverviewPlan, PlanRequest, StepDetail};
 use crate::{DiagramIndex, DiagramView, Mode};
-use lightcone_base::sort::set_of;
 use lightcone_engine::Run;
-use lightcone_engine::story::Story;
+use lightcone_engine::story::{COMPETING_CLIENTS_MIN, Story, clients_of, divides, needs_own_lanes};
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
 use std::cell::RefCell;
-use std::collections::BTreeSet;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -260,22 +258,10 @@ impl<'a> DetailChooser<'a> {
         };
         if self.index.hints.groups_need_overview && view.order.is_empty() && is_grouped() {
             // With the group between its clients, fewer arrows cross a lane.
-            let clients = self.clients_of(&self.index.hints.run.groups[0].members);
+            let clients = clients_of(self.run, &self.index.hints.run.groups[0].members);
             view.order = clients.iter().copied().take(clients.len() / 2).collect();
         }
         view
-    }
-
-    /// The processes outside a group that get requests.
-    fn clients_of(&self, members: &[NodeId]) -> BTreeSet<NodeId> {
-        let records = self
-            .index
-            .landmarks()
-            .iter()
-            .map(|&id| self.run.trace().record(id));
-        let requests = records.filter(|record| record.kind == RecordKind::Request);
-        let nodes = requests.map(|record| record.node);
-        set_of(nodes.filter(|node| !members.contains(node)))
     }
 
     /// The groups whose members have a story of their own, each by its first member.
@@ -307,13 +293,7 @@ impl<'a> DetailChooser<'a> {
 
     /// Whether a record is a partition that has `members` on different sides.
     fn divides(&self, id: RecordId, members: &[NodeId]) -> bool {
-        let Some(Action::Partition(sides)) = self.run.action_of(id) else {
-            return false;
-        };
-        sides.iter().any(|side| {
-            let inside = members.iter().filter(|member| side.contains(member));
-            (1..members.len()).contains(&inside.count())
-        })
+        matches!(self.run.action_of(id), Some(Action::Partition(sides)) if divides(sides, members))
     }
 
     pub(super) fn has_divided_group(&self) -> bool {
@@ -322,28 +302,22 @@ impl<'a> DetailChooser<'a> {
         groups.any(|group| changes.iter().any(|&id| self.divides(id, &group.members)))
     }
 
-    /// Whether the story is about a group's `members`: messages are held, a member fails, a
-    /// partition divides the group, an author names a member, an episode asks to expand the group,
-    /// or the group has too few clients.
+    /// Whether the story is about a group's `members`: the scenario says so, an author names a
+    /// member, or an episode asks to expand the group.
     fn is_about(&self, members: &[NodeId], view: &DiagramView) -> bool {
-        let affects = |&id: &RecordId| {
-            self.divides(id, members) || members.contains(&self.run.trace().record(id).node)
-        };
         let is_named =
             |event: &KeyEvent| members.iter().any(|&member| event.names(self.run, member));
         let mut told = self.story.steps.iter().flat_map(|step| &step.episodes);
         // If the members are the lab's subject, the story is about them unless at least two clients
         // compete. Otherwise, one client is enough to make it a story about clients.
         let clients_min = if self.index.hints.groups_need_overview {
-            2
+            COMPETING_CLIENTS_MIN
         } else {
             1
         };
-        !self.run.scenario().setup.hold_periods().is_empty()
-            || self.index.changes().iter().any(affects)
+        needs_own_lanes(self.run, members, clients_min)
             || view.excerpt.events.iter().any(is_named)
             || !view.excerpt.is_authored(self.run)
                 && told.any(|&episode| self.story.log.episode(episode).kind.expands_group)
-            || self.clients_of(members).len() < clients_min
     }
 }

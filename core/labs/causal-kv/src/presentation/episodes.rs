@@ -331,7 +331,9 @@ impl Narrator<CausalKv> for Episodes {
     }
 
     fn reword_violation(&self, cx: &Cx<'_>, explanation: &str) -> Option<String> {
-        Some(self.with_names_of_writes(cx, explanation))
+        // "Why?" asks in every frame, and a long run has many writes. Each id has a slash.
+        let has_id = explanation.contains('/');
+        has_id.then(|| self.with_names_of_writes(cx, explanation))
     }
 
     fn request_purpose(&self, cx: &Cx<'_>, request: &RequestAction) -> Option<String> {

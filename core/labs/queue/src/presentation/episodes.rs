@@ -10,9 +10,10 @@ mod requests;
 mod summary;
 mod wording;
 
-use super::labels::quote_body;
+use super::labels::{id_text, quote_body};
 use crate::protocol::{Ctx, Id, Message, Note, Queue, Receipt};
 use facts::{Client, Job, JobFacts, JobId};
+use lightcone_base::format::replace_words;
 use lightcone_lab_common::user_text::restore_texts;
 use lightcone_protocol::CheckContext;
 use lightcone_protocol::episodes::{
@@ -136,6 +137,22 @@ impl QueueNarrator {
         self.job_of_request(id.producer, id.n)
     }
 
+    /// Replaces each id such as `p1-1` with the body of that message.
+    fn with_bodies(&self, cx: &Cx<'_>, text: &str) -> String {
+        let body_of = |word: &str| {
+            let n = word.rsplit_once('-')?.1.parse().ok()?;
+            let producers = (0..)
+                .zip(&cx.ctx.roles)
+                .filter(|(_, role)| **role == "producer");
+            let mut ids = producers.map(|(producer, _)| Id { producer, n });
+            let job = self.producing_job(ids.find(|&id| id_text(cx.ctx, id) == word)?)?;
+            (self.operation(cx, job).0 == "produce").then(|| quote_body(&self.body(cx, job)))
+        };
+        let words = text.split(|c: char| !c.is_alphanumeric() && c != '-');
+        let bodies = Vec::from_iter(words.filter_map(|word| Some((word, body_of(word)?))));
+        replace_words(text, &bodies)
+    }
+
     fn observe_action(&mut self, event: &mut Event<'_>) {
         let record = event.record;
         let Some(episode) = event.log.owner(event.id) else {
@@ -234,7 +251,7 @@ impl Narrator<Queue> for QueueNarrator {
         let producers = (0..self.jobs.len()).filter(|&job| self.operation(cx, job).0 == "produce");
         let bodies = producers.map(|job| self.body(cx, job));
         let texts = bodies.map(|body| (quote_body(&body), wording::quote_whole(&body)));
-        Some(restore_texts(explanation, texts))
+        Some(self.with_bodies(cx, &restore_texts(explanation, texts)))
     }
 
     fn request_purpose(&self, cx: &Cx<'_>, request: &RequestAction) -> Option<String> {

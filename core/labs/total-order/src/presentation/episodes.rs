@@ -501,6 +501,10 @@ impl Narrator<TotalOrder> for Episodes {
     /// A check names a multicast by its sender and its number. Replaces those names with the ones
     /// that the steps use.
     fn reword_violation(&self, cx: &Cx<'_>, explanation: &str) -> Option<String> {
+        // "Why?" asks in every frame, and a long run has many multicasts.
+        if !explanation.contains('#') {
+            return None;
+        }
         let writer = self.writer(cx);
         let mut names = Vec::new();
         for item in 0..self.tracker.items().len() as ItemIndex {

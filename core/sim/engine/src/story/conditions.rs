@@ -7,7 +7,7 @@ use lightcone_base::json::millis_text;
 use lightcone_protocol::ScriptProfile;
 use lightcone_spec::{Delay, Fields, LinkSettings, ParamType, Value};
 use lightcone_spec::{LinkChange, Param};
-use lightcone_trace::{Action, PlannedAction, RecordId, RecordKind};
+use lightcone_trace::{Action, RecordId, RecordKind};
 
 /// The variant's name, and a sentence for each unusual condition.
 pub(super) fn describe(run: &Run) -> (String, Vec<String>) {
@@ -26,20 +26,6 @@ pub(super) fn describe(run: &Run) -> (String, Vec<String>) {
         }
     }
     (variant, conditions)
-}
-
-/// Whether the network loses messages, or an action does more than use or stop a client.
-pub(super) fn has_faults(run: &Run) -> bool {
-    let scenario = run.scenario();
-    let is_fault = |planned: &PlannedAction| match planned.act {
-        Action::Request(_) | Action::Workload(_) => false,
-        Action::Crash(node)
-        | Action::Restart(node)
-        | Action::Pause(node)
-        | Action::Resume(node) => run.role(node) == run.role(0),
-        _ => true,
-    };
-    scenario.network.loss_ppm > 0 || scenario.acts.iter().any(is_fault)
 }
 
 /// The lab's title, and the choices and flags that differ from its defaults.

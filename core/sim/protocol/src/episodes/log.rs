@@ -144,8 +144,8 @@ pub struct EpisodeLog {
     current_action: Option<(EpisodeId, u64)>,
     /// See [`tells_lamport_clocks`].
     has_lamport_clocks: bool,
-    /// See [`has_planned_faults`].
-    has_planned_faults: bool,
+    /// See [`has_own_lanes`].
+    has_own_lanes: bool,
 }
 
 /// An empty log for sentences that stand beside a diagram with these clocks.
@@ -156,14 +156,13 @@ pub fn log_for_clocks(processes: usize, labels: ClockLabels) -> EpisodeLog {
     }
 }
 
-/// Whether the scenario disturbs the lab's main processes or the network at any time. A figure then
-/// gives those processes their own lanes.
-pub fn has_planned_faults(log: &EpisodeLog) -> bool {
-    log.has_planned_faults
+/// Whether every figure gives the lab's main processes their own lanes.
+pub fn has_own_lanes(log: &EpisodeLog) -> bool {
+    log.has_own_lanes
 }
 
-pub fn set_planned_faults(log: &mut EpisodeLog, has_faults: bool) {
-    log.has_planned_faults = has_faults;
+pub fn set_own_lanes(log: &mut EpisodeLog, has_own_lanes: bool) {
+    log.has_own_lanes = has_own_lanes;
 }
 
 /// Whether a sentence about a clock gives the Lamport clock, because the diagram shows only that.

@@ -348,6 +348,14 @@ impl StoryState {
         }
     }
 
+    /// An explanation with the names that the steps and the diagram give to messages.
+    pub fn with_names(&self, run: &Run, text: &str) -> String {
+        match &self.builder {
+            Some(builder) => story::with_names_of_steps(builder, run, text),
+            None => text.into(),
+        }
+    }
+
     /// Why a step happens, if its event has no explanation of its own. A step stands for all that
     /// its process does in that instant, but lies at one record: the message that starts it, or the
     /// disk write where a band changes.

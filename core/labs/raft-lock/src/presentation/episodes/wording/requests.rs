@@ -8,7 +8,7 @@ use crate::protocol::{
 };
 use lightcone_base::format::capitalised;
 use lightcone_protocol::episodes::{
-    Clause, EpisodeId, Wording, count_in_words, has_planned_faults, join_with_and, loss_reason,
+    Clause, EpisodeId, Wording, count_in_words, has_own_lanes, join_with_and, loss_reason,
 };
 use lightcone_trace::{NodeId, RecordId};
 use std::collections::BTreeSet;
@@ -201,14 +201,14 @@ impl Writer<'_, '_> {
         Some(Clause::new(id, message, "be", format!("lost {reason}")))
     }
 
-    /// What the leader does at a commit. Without faults among the servers, a figure has one lane for
-    /// them all, so the sentence names that lane.
+    /// What the leader does at a commit. If a figure may have one lane for all servers, the
+    /// sentence names that lane.
     fn commit_clause(&self, id: RecordId, verb: &'static str, rest: impl Into<String>) -> Clause {
         let is_first_term = self
             .applied(id)
             .is_some_and(|applied| applied.entry.term == 1);
 
-        if is_first_term && !has_planned_faults(self.log) {
+        if is_first_term && !has_own_lanes(self.log) {
             Clause::new(id, "The lock manager", verb, rest)
         } else {
             self.clause(id, verb, rest)
