@@ -12,6 +12,11 @@ use lightcone_trace::hints::Hue;
 
 const HEADER_PX: f32 = 17.0;
 const ROW_PX: std::ops::RangeInclusive<f32> = 20.0..=38.0;
+/// Wedges take a strip below the cells. A lower row has no room for it, and leaves them out.
+const WEDGE_STRIP_PX: f32 = 8.0;
+const ROW_WITH_WEDGES_PX_MIN: f32 = 28.0;
+/// It follows the term of a log's entry that changes the members.
+const CONFIGURATION_SUFFIX: char = 'c';
 const COLUMN_PX_PREFERRED: f32 = 38.0;
 const STATUS_GAP: f32 = 14.0;
 const CELL_CORNER_RADIUS: f32 = 4.0;
@@ -43,6 +48,15 @@ fn cells_of(row: &MatrixRow) -> impl Iterator<Item = (usize, &MatrixCell)> {
 
 fn span(cell: &MatrixCell) -> usize {
     cell.span.max(1).into()
+}
+
+/// An overwritten cell has both its contents, as in "2→3". A deleted one has what it had.
+fn cell_text(cell: &MatrixCell) -> String {
+    match &cell.was {
+        Some(was) if cell.look == CellStyle::Empty => was.clone(),
+        Some(was) => format!("{was}→{}", cell.text),
+        None => cell.text.clone(),
+    }
 }
 
 fn describe_cell(cell: &MatrixCell) -> String {
@@ -90,7 +104,7 @@ impl Matrix {
         }
     }
 
-    /// Outlines what has changed, and leaves out wedges and strikes, which would distract from
+    /// Outlines what has changed, and leaves out wedges and conflicts, which would distract from
     /// that.
     pub(crate) fn mark_changes(&mut self, previous: &Matrix) {
         for (index, row) in self.rows.iter_mut().enumerate() {
@@ -153,10 +167,16 @@ impl Matrix {
             .min(COLUMN_PX_PREFERRED)
             .max(self.column_width_min());
 
-        let legend = self.legend(width);
-        let row_px = ((height - HEADER_PX - legend.height) / self.rows.len() as f32)
-            .floor()
-            .clamp(*ROW_PX.start(), *ROW_PX.end());
+        let row_px_above = |legend: &Drawing| {
+            ((height - HEADER_PX - legend.height) / self.rows.len() as f32)
+                .floor()
+                .clamp(*ROW_PX.start(), *ROW_PX.end())
+        };
+        let mut pins = self.rows.iter().flat_map(|row| &row.pins);
+        let has_wedges = pins.any(|pin| pin.look != PinStyle::Line)
+            && row_px_above(&self.legend(width, true)) >= ROW_WITH_WEDGES_PX_MIN;
+        let legend = self.legend(width, has_wedges);
+        let row_px = row_px_above(&legend);
 
         let mut drawing = Drawing::new(left + count * column_px + right, HEADER_PX);
         let header_y = HEADER_PX / 2.0;
@@ -175,7 +195,7 @@ impl Matrix {
             h: row_px,
         };
         for row in 0..self.rows.len() {
-            drawing.append(self.draw_row(row, first_column), 0.0);
+            drawing.append(self.draw_row(row, first_column, has_wedges), 0.0);
         }
         drawing.append(legend, 0.0);
         drawing
@@ -187,7 +207,7 @@ impl Matrix {
             .rows
             .iter()
             .flat_map(cells_of)
-            .map(|(_, cell)| (Font::NAME.width(&cell.text) + 12.0) / span(cell) as f32);
+            .map(|(_, cell)| (Font::NAME.width(&cell_text(cell)) + 12.0) / span(cell) as f32);
         let headings = self
             .columns
             .iter()
@@ -204,23 +224,28 @@ impl Matrix {
     }
 
     /// Draws a row's name, cells, pins and status. `first` is the area of its first column.
-    fn draw_row(&self, index: usize, first: Rect) -> Drawing {
+    fn draw_row(&self, index: usize, first: Rect, has_wedges: bool) -> Drawing {
         let row = &self.rows[index];
         let (status, status_hue) = &self.statuses[index];
         let x_of = |column: usize| first.x + column.min(self.columns.len()) as f32 * first.w;
-        let middle = first.h / 2.0 - 1.0;
+        let gap = match (has_wedges, first.h < 24.0) {
+            (true, _) => WEDGE_STRIP_PX + 3.0,
+            (false, true) => 4.0,
+            (false, false) => 6.0,
+        };
+        let (top, cell_px) = (2.0, first.h - gap);
+        let middle = top + cell_px / 2.0;
 
         let mut drawing = Drawing::new(0.0, first.h);
         let mut description = vec![join_parts(&[&row.head, status])];
         drawing.text((0.0, middle), &row.head, Font::NAME);
 
-        let gap = if first.h < 24.0 { 4.0 } else { 6.0 };
         for (column, cell) in cells_of(row) {
             let rect = Rect {
                 x: x_of(column) + 3.0,
-                y: gap / 3.0,
+                y: top,
                 w: span(cell) as f32 * first.w - 6.0,
-                h: first.h - gap,
+                h: cell_px,
             };
             let is_changed = self.changes.contains(&(index, column));
             draw_cell(&mut drawing, cell, rect, self.cell_hue(cell), is_changed);
@@ -229,10 +254,11 @@ impl Matrix {
             description.push(format!("{}: {tooltip}", self.columns[column]));
         }
 
-        let pin_height = first.h - 2.0;
         for pin in &row.pins {
-            let foot = (x_of(pin.before.into()), pin_height);
-            draw_pin(&mut drawing, pin.look, foot, pin_height);
+            let foot = (x_of(pin.before.into()), top + cell_px + 1.0);
+            if has_wedges || pin.look == PinStyle::Line {
+                draw_pin(&mut drawing, pin.look, foot, cell_px + 2.0);
+            }
             description.push(pin.says.clone());
         }
 
@@ -255,12 +281,14 @@ impl Matrix {
         drawing
     }
 
-    /// Explains each kind of pin that occurs, and struck cells.
-    fn legend(&self, width: f32) -> Drawing {
+    /// Explains each kind of pin that is drawn, and each kind of cell that is not a plain entry.
+    fn legend(&self, width: f32, has_wedges: bool) -> Drawing {
         let mut entries = Vec::new();
         for style in [PinStyle::Line, PinStyle::Filled, PinStyle::Open] {
             let mut pins = self.rows.iter().flat_map(|row| &row.pins);
-            if let Some(pin) = pins.find(|pin| pin.look == style) {
+            if let Some(pin) = pins.find(|pin| pin.look == style)
+                && (has_wedges || style == PinStyle::Line)
+            {
                 // The last word of a pin's label is its value, which differs between rows.
                 let name = pin
                     .says
@@ -270,13 +298,7 @@ impl Matrix {
             }
         }
 
-        let mut cells = self.rows.iter().flat_map(cells_of);
-        if let Some((_, cell)) = cells.find(|(_, cell)| cell.look == CellStyle::Struck) {
-            let mut symbol = Drawing::new(10.0, 0.0);
-            symbol.line((0.0, 5.0), (10.0, -5.0), 1.2, ColourRole::Bad);
-            let meaning = cell.word.split(':').next().unwrap_or_default();
-            entries.push((symbol, meaning.into()));
-        }
+        entries.extend(self.cell_legend());
 
         // Even an empty legend takes a line, so the rows keep their height when an entry appears.
         let legend = Drawing::legend(entries, width);
@@ -285,14 +307,55 @@ impl Matrix {
             ..legend
         }
     }
+
+    fn cell_legend(&self) -> Vec<(Drawing, String)> {
+        let find = |is_wanted: fn(&&MatrixCell) -> bool| {
+            let cells = self.rows.iter().flat_map(cells_of);
+            cells.map(|(_, cell)| cell).find(is_wanted)
+        };
+        let word = |text: &str| {
+            let font = Font::MUTED.bold();
+            let mut symbol = Drawing::new(font.width(text), 0.0);
+            symbol.text((0.0, 0.0), text, font);
+            symbol
+        };
+        let sample = |look| {
+            let rect = Rect::around((7.0, 0.0), 14.0, 11.0);
+            let mut symbol = Drawing::new(rect.w, 0.0);
+            draw_box(&mut symbol, look, rect, Hue::Grey);
+            symbol
+        };
+
+        let mut entries = Vec::new();
+        if let Some(cell) = find(|cell| cell.look == CellStyle::Struck) {
+            let meaning = cell.word.split(':').next().unwrap_or_default();
+            entries.push((sample(cell.look), meaning.into()));
+        }
+        if find(|cell| cell.look == CellStyle::Empty).is_some() {
+            entries.push((sample(CellStyle::Empty), "deleted".into()));
+        }
+        if find(|cell| cell.was.is_some() && cell.look != CellStyle::Empty).is_some() {
+            entries.push((word("→"), "overwritten".into()));
+        }
+        if self.is_log && find(|cell| cell.look == CellStyle::Hatched).is_some() {
+            entries.push((sample(CellStyle::Hatched), "snapshot".into()));
+        }
+        if self.is_log && find(|cell| cell.text.ends_with(CONFIGURATION_SUFFIX)).is_some() {
+            entries.push((
+                word(&CONFIGURATION_SUFFIX.to_string()),
+                "configuration".into(),
+            ));
+        }
+        entries
+    }
 }
 
 /// A pin for the legend, centred in its own width.
 fn pin_symbol(style: PinStyle) -> Drawing {
     let (width, foot) = match style {
         PinStyle::Line => (4.0, (2.0, 6.0)),
-        PinStyle::Filled => (10.0, (11.0, 0.0)),
-        PinStyle::Open => (10.0, (-1.0, 0.0)),
+        PinStyle::Filled => (10.0, (11.0, -4.0)),
+        PinStyle::Open => (10.0, (-1.0, -4.0)),
     };
     let mut symbol = Drawing::new(width, 0.0);
     draw_pin(&mut symbol, style, foot, 12.0);
@@ -315,15 +378,12 @@ fn draw_hatching(drawing: &mut Drawing, Rect { x, y, w, h }: Rect) {
     }
 }
 
-fn draw_cell(drawing: &mut Drawing, cell: &MatrixCell, rect: Rect, hue: Hue, is_changed: bool) {
+/// A cell without its text. An empty one stands for an entry that has been deleted.
+fn draw_box(drawing: &mut Drawing, look: CellStyle, rect: Rect, hue: Hue) {
     let Rect { x, y, w, h } = rect;
-    let mut font = Font::NAME.centred().in_hue(hue);
-    match cell.look {
-        CellStyle::Empty => {}
-        CellStyle::Solid => {
-            drawing.fill(rect, CELL_CORNER_RADIUS, ColourRole::ink(hue));
-            font.ink = ColourRole::Paper;
-        }
+    match look {
+        CellStyle::Empty => drawing.dashed_outline(rect, CELL_CORNER_RADIUS, ColourRole::Bad),
+        CellStyle::Solid => drawing.fill(rect, CELL_CORNER_RADIUS, ColourRole::ink(hue)),
         CellStyle::Open | CellStyle::Struck => {
             drawing.fill(rect, CELL_CORNER_RADIUS, ColourRole::tint(hue));
             drawing.dashed_outline(rect, CELL_CORNER_RADIUS, ColourRole::ink(hue));
@@ -331,17 +391,18 @@ fn draw_cell(drawing: &mut Drawing, cell: &MatrixCell, rect: Rect, hue: Hue, is_
         CellStyle::Hatched => {
             draw_hatching(drawing, rect);
             drawing.outline(rect, CELL_CORNER_RADIUS, 1.0, ColourRole::Lane);
-            font = Font::PLAIN.centred().with_halo().in_ink(ColourRole::Muted);
         }
     }
-    if cell.look == CellStyle::Struck {
-        drawing.line(
-            (x + 2.0, y + h - 2.0),
-            (x + w - 2.0, y + 2.0),
-            1.2,
-            ColourRole::Bad,
-        );
+    // A mark in the corner leaves the term readable.
+    if look == CellStyle::Struck {
+        let side = 0.5 * h.min(w).min(20.0);
+        let corner = vec![(x + w - side, y), (x + w, y), (x + w, y + side)];
+        drawing.add(Shape::Polygon(corner), ColourRole::Bad);
     }
+}
+
+fn draw_cell(drawing: &mut Drawing, cell: &MatrixCell, rect: Rect, hue: Hue, is_changed: bool) {
+    draw_box(drawing, cell.look, rect, hue);
 
     if is_changed && cell.look != CellStyle::Empty {
         drawing.outline(rect, CELL_CORNER_RADIUS, 3.0, ColourRole::ink(hue));
@@ -351,29 +412,20 @@ fn draw_cell(drawing: &mut Drawing, cell: &MatrixCell, rect: Rect, hue: Hue, is_
         }
     }
 
-    drawing.text((x + w / 2.0, y + h / 2.0), &cell.text, font);
-
-    // The previous content goes in the top right corner, struck through.
-    if let Some(was) = &cell.was {
-        let font = Font::MUTED
-            .sized(10.5)
-            .in_ink(ColourRole::Bad)
-            .with_halo()
-            .right_aligned();
-        drawing.text((x + w, y + 2.0), was, font);
-        drawing.line(
-            (x + w - font.width(was) - 1.0, y + 2.0),
-            (x + w + 1.0, y + 2.0),
-            1.0,
-            ColourRole::Bad,
-        );
-    }
+    let font = match cell.look {
+        CellStyle::Empty => Font::NAME.in_ink(ColourRole::Bad),
+        CellStyle::Solid => Font::NAME.in_ink(ColourRole::Paper),
+        CellStyle::Open | CellStyle::Struck => Font::NAME.in_hue(hue),
+        CellStyle::Hatched => Font::PLAIN.with_halo().in_ink(ColourRole::Muted),
+    };
+    let middle = (rect.x + rect.w / 2.0, rect.y + rect.h / 2.0);
+    drawing.text(middle, &cell_text(cell), font.centred());
 }
 
-/// Draws a pin at a point: a line rises from it, a filled wedge lies to its left, and an open wedge
-/// to its right.
+/// Draws a pin at a point: a line rises from it. Below it, a filled wedge lies to its left, and an
+/// open wedge to its right.
 fn draw_pin(drawing: &mut Drawing, style: PinStyle, (x, y): Point, height: f32) {
-    let wedge = |tip: f32| vec![(tip, y - 3.0), (tip + 4.0, y + 3.0), (tip - 4.0, y + 3.0)];
+    let wedge = |tip: f32| vec![(tip, y + 1.0), (tip + 4.0, y + 7.0), (tip - 4.0, y + 7.0)];
     match style {
         PinStyle::Line => drawing.line((x, y - height), (x, y), 2.5, ColourRole::Text),
         PinStyle::Filled => drawing.add(Shape::Polygon(wedge(x - 6.0)), ColourRole::Muted),

@@ -338,3 +338,23 @@ fn each_lab_keeps_its_main_view() {
         assert_eq!(main.title(), title, "{lab}");
     }
 }
+
+#[test]
+fn a_log_explains_its_marks_and_has_wedges_only_where_they_fit() {
+    let words_of = |id: &str, room: Point| {
+        let drawing = draw(&play("raft-lock", id), "Logs", room);
+        assert_legible(&drawing, id);
+        words(&drawing.items).join("|")
+    };
+    for (id, expected) in [
+        ("repair", "2→3|2→4"),
+        ("repair", "overwritten"),
+        ("stale-append", "deleted"),
+        ("install", "snapshot"),
+        ("joint", "c|configuration"),
+    ] {
+        assert!(words_of(id, PANE).contains(expected), "{id}: {expected}");
+    }
+    assert!(words_of("count-old", (600.0, 240.0)).contains("nextIndex"));
+    assert!(!words_of("count-old", (600.0, 140.0)).contains("nextIndex"));
+}
