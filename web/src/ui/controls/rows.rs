@@ -11,6 +11,8 @@ const ROWS: &str = "tbody > tr:not(:has(tr)),  :scope > .note";
 const CURRENT_ROWS: [&str; 2] = ["tr.current tr.ran", "tr.current"];
 /// The name beside such a table is part of none of its rows.
 const INNER_TABLE_NAMES: &str = "tr:has(tr) > th > button";
+/// An area that holds one table with all its rows, and not only those near the cursor.
+const WHOLE_TABLE: &str = ".with-rows, .counted";
 /// A table of up to this many rows, such as one for each server, shrinks to show them all.
 const SHORT_TABLE_ROWS: usize = 5;
 /// Scroll positions are rounded, and rows share their borders.
@@ -154,4 +156,28 @@ fn hide_cut_rows(area: &Element) {
 
     let has_more = rows.iter().any(|(row, _)| is_below(row));
     let _ = area.toggle_attribute_with_force("data-more", has_more);
+
+    let shown = Vec::from_iter(rows.iter().map(|(row, _)| is_whole(row)));
+    state_shown_rows(area, &shown);
+}
+
+/// Says in a pane's header which rows are in view, since a screenshot has no scroll bar.
+fn state_shown_rows(area: &Element, shown: &[bool]) {
+    let header = area.previous_element_sibling();
+    let Some(header) = header.filter(|element| element.tag_name() == "HEADER") else {
+        return;
+    };
+    let has_all_rows = area.matches(WHOLE_TABLE).unwrap_or(false);
+    // A hint beside the title leaves no room.
+    let has_room = bounds_of(&header, ":scope > small").is_none();
+
+    let first = shown.iter().position(|is_shown| *is_shown);
+    let last = shown.iter().rposition(|is_shown| *is_shown);
+    let _ = match first.zip(last) {
+        Some((first, last)) if has_all_rows && has_room && shown.contains(&false) => {
+            let note = format!("Rows {} to {} of {}", first + 1, last + 1, shown.len());
+            header.set_attribute("data-rows", &note)
+        }
+        _ => header.remove_attribute("data-rows"),
+    };
 }

@@ -57,6 +57,8 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
         && !has_lamport_column(&s)
         && s.run().names().len() <= 3
         && HALVES_ROWS.contains(&ids.len());
+    // Only then can the pane's header say which rows are in view.
+    let has_all_rows = ids.len() < ROWS_AROUND_CURSOR && !has_halves;
 
     let has_long_clocks = s.run().names().len() > SHORT_CLOCK_ENTRIES_MAX;
 
@@ -74,7 +76,7 @@ pub(crate) fn ClockTable(ControlProps { model, on_command }: &ControlProps) -> H
     html! {
         <>
             <div
-                class="pane-body scroll"
+                class={classes!("pane-body", "scroll", has_all_rows.then_some("counted"))}
                 tabindex="0"
                 role="group"
                 aria-label="Clocks before and after"
