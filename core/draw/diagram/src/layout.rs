@@ -53,7 +53,7 @@ pub(crate) const BAND_FONT: f32 = 13.0;
 pub(crate) const NAME_FONT: f32 = 14.0;
 /// The least distance between the centres of two marks, and between two chips.
 pub(crate) const MARK_SPACING: f32 = 12.0;
-pub(crate) const CHIP_GAP: f32 = 3.0;
+pub(crate) const CHIP_GAP: f32 = 4.5;
 /// The free space on both sides of a bold label. Two closer ones would read as one.
 const CALLOUT_GAP: f32 = 12.0;
 pub const MARK_RADIUS: f32 = 4.6;

@@ -53,6 +53,25 @@ fn violations_are_labelled_in_their_order() {
 }
 
 #[test]
+fn the_line_of_a_violation_ends_at_its_event() {
+    let scene = super::effects::scene(
+        "lab mesi; break no-invalidate; C1 read x; C2 read x; C1 write x 7",
+        super::effects::RIGHT,
+    );
+    let ends = scene.items.iter().filter_map(|item| match item.shape {
+        Shape::Line {
+            from,
+            to,
+            dash: Some(_),
+            ..
+        } if item.ink == ColourRole::Bad => Some(from.1.max(to.1)),
+        _ => None,
+    });
+    let lowest = ends.reduce(f32::max).unwrap();
+    assert!(lowest < scene.lanes[1], "{lowest} {:?}", scene.lanes);
+}
+
+#[test]
 fn a_cross_stays_off_a_delivered_arrow() {
     let scene = figure(&[
         "lab vector-clocks",

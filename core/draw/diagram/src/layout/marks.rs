@@ -325,7 +325,9 @@ impl Painter {
             emphasis.is_found.then_some((ColourRole::Future, 2.0)),
         ];
         for (n, (ink, width)) in rings.into_iter().flatten().enumerate() {
-            let distance = 4.0 + 3.5 * n as f32;
+            // A chip's first ring has to fit into the gap before the next chip.
+            let first = if spot.chip.is_some() { 2.5 } else { 4.0 };
+            let distance = first + 3.5 * n as f32;
             let rect = self.spot_rect(spot).padded(distance, distance);
             if spot.chip.is_some() {
                 let points = outline_points(rect, 6.0);

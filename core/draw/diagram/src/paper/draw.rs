@@ -14,8 +14,8 @@ use crate::scene::{LabelHitbox, NameHitbox, Point, Rect, Shape, ShapeOwner};
 use crate::theme::ColourRole;
 use crate::wording::state_of;
 use crate::{LaneHeading, Orientation, StepRow};
-use lightcone_trace::RecordId;
 use lightcone_trace::hints::{BandShape, Hue, Stroke};
+use lightcone_trace::{RecordId, RecordKind};
 use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 
@@ -583,9 +583,13 @@ impl<'a> Artist<'a> {
             std::slice::from_ref(&row.compact)
         };
 
-        // An author's row also has what precedes its event. That has not led to a fault.
-        let is_fault = |id: RecordId| layout.content.index.changes().contains(&id);
-        let first_may_move = row.is_authored && row.event.is_some_and(is_fault);
+        // An author's row also has what precedes its event. That has not led to a fault or to a
+        // request.
+        let is_action = |id: RecordId| {
+            layout.content.index.changes().contains(&id)
+                || layout.content.trace.record(id).kind == RecordKind::Request
+        };
+        let first_may_move = row.is_authored && row.event.is_some_and(is_action);
 
         let mut lines = Vec::new();
         let mut y = top + style.first_line;

@@ -170,11 +170,32 @@ fn first_record(
         let episode = story.log.owner(event.id).map(|id| story.log.episode(id));
         starts.extend(episode.map(|episode| episode.first));
         starts.extend(cause);
+        starts.extend(last_message_before(content, event.id));
     }
     // A mark that stands for the previous event has to stay in that row.
     let previous_mark = content.mark_of(previous).map(|mark| content.marks[mark].id);
     starts.retain(|start| *start > previous && Some(*start) > previous_mark);
     starts.into_iter().min().unwrap_or(event.id)
+}
+
+/// The marks at both ends of the message whose handler has made a record. For a violation, that is
+/// the handler of the event that completes it.
+fn last_message_before(content: &Content, id: RecordId) -> Vec<RecordId> {
+    let trace = content.trace;
+    let violations = content.run.violations();
+    let violation = violations.iter().find(|violation| violation.id == id);
+    let culprit = violation.and_then(|violation| violation.events.last().copied());
+    let Some(input) = step_input(trace, culprit.unwrap_or(id)) else {
+        return Vec::new();
+    };
+    let record = trace.record(input);
+    let send = (record.kind == RecordKind::Receive).then(|| trace.message(record.message).send);
+    let drawn_at = |id: RecordId| {
+        content
+            .mark_of(id)
+            .map_or(id, |mark| content.marks[mark].id)
+    };
+    Vec::from_iter(send.into_iter().chain([input]).map(drawn_at))
 }
 
 fn step_row(

@@ -12,6 +12,7 @@ use crate::theme::ColourRole;
 use lightcone_base::sort::sort_by;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{Action, RecordId, RecordKind};
+use std::ops::Range;
 
 /// That of a line across all lanes.
 const STEP_LINE_DASH: (f32, f32) = (6.0, 3.0);
@@ -36,6 +37,17 @@ struct PlacedNumber {
     centre: Point,
     /// The position of the event's mark among the content's marks, if it has one.
     mark: Option<usize>,
+}
+
+fn is_violation_line(item: &SceneItem) -> bool {
+    item.ink == ColourRole::Bad
+        && matches!(
+            item.shape,
+            Shape::Line {
+                dash: Some(STEP_LINE_DASH),
+                ..
+            }
+        )
 }
 
 impl RunRow<'_> {
@@ -181,38 +193,55 @@ impl RunRow<'_> {
                 // Further violations are mostly consequences of the first, so they get no label.
                 continue;
             };
-            labels.push((x, self.violation_label(violation.rule, "violated")));
+            let culprit_y = self.culprit_at(violation.id, x).map(|(_, y)| y);
+            labels.push((
+                x,
+                culprit_y,
+                self.violation_label(violation.rule, "violated"),
+            ));
         }
         if self.is_last_row
             && let Some(rule) = self.view.excerpt.eventual_violation
         {
             let text = self.violation_label(rule, "violated in the end");
-            labels.push((self.plot.right(), text));
+            labels.push((self.plot.right(), None, text));
         }
 
-        labels.retain(|(x, _)| self.is_in_row(*x));
-        let lines = Vec::from_iter(labels.iter().map(|(x, _)| *x));
+        labels.retain(|(x, ..)| self.is_in_row(*x));
+        let lines = Vec::from_iter(labels.iter().map(|(x, ..)| *x));
         let mut previous = None;
-        for (x, text) in labels {
+        for (x, culprit_y, text) in labels {
             let place = self.write_violation(x, text, &lines, previous);
+            if let Some((label, y)) = place.zip(culprit_y) {
+                self.shorten_violation_line(x, label.y.min(y)..label.bottom().max(y));
+            }
             previous = place.or(previous);
+        }
+    }
+
+    /// Where the event is drawn that completes a violation, if it lies on the violation's line.
+    fn culprit_at(&self, violation: RecordId, x: f32) -> Option<Point> {
+        let earlier_lit = self.view.lit.iter().filter(|&&lit| lit < violation);
+        let spot = self.spot_of(*earlier_lit.max()?)?;
+        ((spot.x - x).abs() < 1.0).then_some(spot.at)
+    }
+
+    /// Beyond its label and its event, the line would only cross other lanes.
+    fn shorten_violation_line(&mut self, x: f32, span: Range<f32>) {
+        let items = self.painter.scene.items.iter_mut();
+        for item in items.filter(|item| is_violation_line(item)) {
+            if let Shape::Line { from, to, .. } = &mut item.shape
+                && from.0 == x
+            {
+                (from.1, to.1) = (span.start, span.end);
+            }
         }
     }
 
     /// Interrupts the lines of violations where they would strike through a text. Call this last.
     pub(super) fn interrupt_violation_lines(&mut self) {
         let items = &mut self.painter.scene.items;
-        let is_line = |item: &SceneItem| {
-            item.ink == ColourRole::Bad
-                && matches!(
-                    item.shape,
-                    Shape::Line {
-                        dash: Some(STEP_LINE_DASH),
-                        ..
-                    }
-                )
-        };
-        if !items.iter().any(is_line) {
+        if !items.iter().any(is_violation_line) {
             return;
         }
         let texts = items
@@ -226,7 +255,7 @@ impl RunRow<'_> {
             let (x, mut top, bottom, width) = match item.shape {
                 Shape::Line {
                     from, to, width, ..
-                } if is_line(&item) && from.0 == to.0 => (from.0, from.1, to.1, width),
+                } if is_violation_line(&item) && from.0 == to.0 => (from.0, from.1, to.1, width),
                 _ => {
                     items.push(item);
                     continue;
@@ -324,13 +353,8 @@ impl RunRow<'_> {
             .add_hitbox(id, (x, at.1), cross.is_some() || kind.ticks());
 
         // A violation's number goes to the event that completes it.
-        let earlier_lit = self.view.lit.iter().copied().filter(|&lit| lit < id);
-        if kind == RecordKind::Violation
-            && let Some(culprit) = earlier_lit.max()
-            && let Some(spot) = self.spot_of(culprit)
-            && (spot.x - x).abs() < 1.0
-        {
-            return Some(spot.at);
+        if kind == RecordKind::Violation {
+            return self.culprit_at(id, x).or(Some(at));
         }
         Some(at)
     }
