@@ -144,8 +144,9 @@ impl ViewFigure {
             run: &run,
             ..source
         };
-        let (mut body, description) =
-            self.draw_single(at_step, &|view| view.show_step(at_step, step.event.id));
+        let (mut body, description) = self.draw_single(at_step, &|view| {
+            view.show_step(at_step, story, step.event.id)
+        });
         let sentence = draw_sentence(number, &step.event.step.says, Font::PLAIN, body.width);
         body.append(sentence, 6.0);
         Ok((body, description))
@@ -161,7 +162,7 @@ impl ViewFigure {
         let start = start_of(source.run, &steps);
         let ranges =
             std::iter::once(start..start).chain(steps.iter().map(|step| step.event.id..step.end));
-        let (mut views, note) = views_at(source, &self.view, ranges);
+        let (mut views, note) = views_at(source, story, &self.view, ranges);
 
         // The start is worth a picture only if the first step changes it.
         let start = Some(views.remove(0)).filter(|start| start.is_changed_in(&views[0]));

@@ -118,7 +118,7 @@ impl Deck {
             let steps = stops
                 .iter()
                 .map(|stop| stop.event.unwrap_or(stop.end)..stop.end);
-            let (states, _) = views_at(whole, view, steps);
+            let (states, _) = views_at(whole, &story, view, steps);
             draw_views(&states, &words.label(&view.title()), view_room)
         };
 
@@ -132,7 +132,11 @@ impl Deck {
             stops,
             step_count: steps.len(),
             main: if *view == ViewId::System {
-                MainPicture::System(Box::new(SystemSeries::new(whole, diagram_size)))
+                MainPicture::System(Box::new(SystemSeries::new(
+                    whole,
+                    Arc::clone(&story),
+                    diagram_size,
+                )))
             } else {
                 let diagrams = DiagramSeries::new(whole, &story, &steps, detail, diagram_size);
                 MainPicture::Diagram(Box::new(diagrams))

@@ -96,6 +96,7 @@ pub(crate) fn before_first_request(run: &Run) -> Option<RecordId> {
 /// mark changes.
 pub(crate) fn views_at(
     source: ViewSource<'_>,
+    story: &Story,
     id: &ViewId,
     steps: impl Iterator<Item = Range<RecordId>>,
 ) -> (Vec<View>, &'static str) {
@@ -111,7 +112,7 @@ pub(crate) fn views_at(
             ..source
         };
         let mut view = at_end.view(id).reworded(&words);
-        view.show_step(at_end, step.start);
+        view.show_step(at_end, story, step.start);
         note = views
             .last()
             .and_then(|previous| view.follow(previous))

@@ -36,10 +36,12 @@ use crate::drawing::{Drawing, Font};
 use crate::view::ViewSource;
 use lightcone_diagram::scene::Point;
 use lightcone_engine::Run;
+use lightcone_engine::story::Story;
 use lightcone_trace::RecordId;
 use lightcone_trace::RecordKind::{self, Crash, Partition, Pause, Request, Send};
 use lightcone_trace::cards::{Arrangement, CardItem};
 use lightcone_trace::frame::{Frame, Status};
+use lightcone_trace::hints::Hue;
 use network::{FaultKind, LinkFault, Network};
 use process::Process;
 
@@ -155,12 +157,23 @@ impl System {
     /// Makes it the picture of the step that lasts from the record `first` to the cursor of
     /// `source`. The cards show the result that its sentence tells, and the arrows the messages
     /// that led there. Heartbeats and the delays of links are not what a step is about.
-    pub(crate) fn show_step(&mut self, source: ViewSource<'_>, first: RecordId) {
+    pub(crate) fn show_step(&mut self, source: ViewSource<'_>, story: &Story, first: RecordId) {
         // A later fault must not put a cross on a message that has arrived.
         let mut flights = flight::ended_since(source, first, self.now_us);
         flights.retain(|flight| flight.is_dropped || !self.is_doomed(flight));
         flights.extend(self.flights.drain(..).filter(|flight| !flight.is_routine));
+        flights.retain(flight::told_since(source, story, first));
         self.flights = flight::latest_of_step(flights);
+
+        // A bus is idle again when the step is over, but not while these messages use it.
+        if let Arrangement::Bus { node: bus, .. } = self.arrangement
+            && !self.flights.is_empty()
+        {
+            let card = &mut self.processes[usize::from(bus)].card;
+            if card.hue == Hue::Grey {
+                card.state.clear();
+            }
+        }
 
         let is_loss = |fault: &LinkFault| matches!(fault.kind, FaultKind::Cut | FaultKind::Lossy);
         self.network.faults.retain(is_loss);

@@ -12,6 +12,7 @@ use crate::view_id::slug;
 use crate::view_id::{SYSTEM_FORMER_TITLE, ViewId};
 use lightcone_diagram::scene::Point;
 use lightcone_diagram::{DiagramIndex, PhraseLog, Words};
+use lightcone_engine::story::Story;
 use lightcone_engine::{Run, state_machine};
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
@@ -372,9 +373,10 @@ impl View {
     }
 
     /// See [`System::show_step`]. Other views show a step as they show its end.
-    pub(crate) fn show_step(&mut self, source: ViewSource<'_>, first: RecordId) {
+    pub(crate) fn show_step(&mut self, source: ViewSource<'_>, story: &Story, first: RecordId) {
         if let Content::System(system) = &mut self.content {
-            system.show_step(source, first);
+            system.show_step(source, story, first);
+            system.mark_changes_since(source, first);
         }
     }
 

@@ -457,6 +457,43 @@ fn a_step_shows_its_messages_and_no_heartbeats() {
 }
 
 #[test]
+fn a_step_keeps_its_multicast_and_leaves_out_a_round_of_acknowledgements() {
+    let script = "lab total-order; set processes=4 network.delay=10; P3 multicast A";
+    let words = step_words(script, 1);
+    let count = |wanted: &str| words.iter().filter(|text| *text == wanted).count();
+    assert_eq!(
+        (count("A, timestamp 1"), count("ack A")),
+        (3, 0),
+        "{words:?}"
+    );
+}
+
+#[test]
+fn a_bus_is_not_idle_under_the_messages_of_a_step() {
+    let words = step_words("lab mesi; C1 write x 1", 1);
+    assert!(words.contains(&"BusRdX x".to_string()), "{words:?}");
+    assert!(!words.contains(&"Idle".to_string()), "{words:?}");
+}
+
+#[test]
+fn a_step_marks_only_what_it_has_changed() {
+    let (run, index) = run_builtin_with_index("vector-clocks", "overtaken");
+    let underline_count = |step| {
+        let mut figure = ViewFigure::default();
+        figure.view = ViewId::System;
+        figure.moment = Moment::Step(step);
+        let scene = figure.lay_out(ViewSource::of(&run, &index)).unwrap();
+        let is_underline = |item: &&lightcone_diagram::scene::SceneItem| {
+            item.ink == ColourRole::Text
+                && matches!(item.shape, Shape::Line { from, to, .. } if from.1 == to.1 && (to.0 - from.0).abs() < 40.0)
+        };
+        scene.items.iter().filter(is_underline).count()
+    };
+    // m2 changes both of P2's entries, and the late m1 only its own.
+    assert_eq!(underline_count(2), underline_count(3) + 1);
+}
+
+#[test]
 fn a_queued_message_keeps_its_timestamp_and_a_stored_key_its_value() {
     let queued = step_words(
         "lab total-order\nP2 multicast \"deposit 200\" & P3 multicast \"add 5%\"",

@@ -6,11 +6,14 @@ use crate::system::{Painter, System};
 use crate::view::ViewSource;
 use lightcone_diagram::scene::{Point, Scene};
 use lightcone_engine::Run;
+use lightcone_engine::story::Story;
 use lightcone_trace::RecordId;
+use std::sync::Arc;
 
 pub(super) struct SystemSeries {
     /// A copy of the run, whose cursor follows the pages.
     run: Run,
+    story: Arc<Story>,
     size: Point,
     /// Keeps the layout from page to page.
     painter: Painter,
@@ -19,9 +22,14 @@ pub(super) struct SystemSeries {
 }
 
 impl SystemSeries {
-    pub(super) fn new(whole: ViewSource<'_>, (width, height): Point) -> SystemSeries {
+    pub(super) fn new(
+        whole: ViewSource<'_>,
+        story: Arc<Story>,
+        (width, height): Point,
+    ) -> SystemSeries {
         SystemSeries {
             run: whole.run.fork(),
+            story,
             size: (width.floor(), height.floor()),
             painter: Painter::default(),
             latest: None,
@@ -48,7 +56,7 @@ impl SystemSeries {
             run: &self.run,
             ..whole
         };
-        system.show_step(at_end, stop.event.unwrap_or(stop.end));
+        system.show_step(at_end, &self.story, stop.event.unwrap_or(stop.end));
         let options = system.still(self.size);
         self.painter.paint_within(&system, &options)
     }

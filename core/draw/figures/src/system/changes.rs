@@ -65,6 +65,16 @@ fn replay(source: ViewSource<'_>, position: RecordId) -> Option<Vec<Process>> {
 }
 
 impl System {
+    /// Marks what has changed since the instant of the record `first` began.
+    pub(crate) fn mark_changes_since(&mut self, source: ViewSource<'_>, first: RecordId) {
+        let trace = source.run.trace();
+        if first < source.run.position()
+            && let Some(earlier) = replay(source, trace.first_at(trace.record(first).at_us))
+        {
+            mark_differences(&mut self.processes, &earlier);
+        }
+    }
+
     /// Marks what has changed since the previous picture of a series.
     pub(crate) fn mark_changes(&mut self, previous: &System) {
         mark_differences(&mut self.processes, &previous.processes);

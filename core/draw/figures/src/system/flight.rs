@@ -3,16 +3,20 @@
 use crate::view::ViewSource;
 use lightcone_base::clock::format_vector;
 use lightcone_base::format::format_ms;
+use lightcone_base::sort::set_of;
 use lightcone_diagram::drawn_message;
 use lightcone_engine::Run;
+use lightcone_engine::story::Story;
 use lightcone_trace::frame::{Frame, InFlightFrame};
 use lightcone_trace::hints::{Hue, Stroke};
 use lightcone_trace::{DropReason, MessageId, Record, RecordId, RecordKind, drop_reason};
 
 /// More messages would only hide each other.
 const FLIGHTS_MAX: usize = 150;
-/// The picture of a step has room for a round among five processes, with its answers.
-const STEP_FLIGHTS_MAX: usize = 8;
+/// The picture of a step has room for four processes that all write to each other. Minor messages
+/// are drawn only up to the second number.
+const STEP_FLIGHTS_MAX: usize = 12;
+const STEP_FLIGHTS_WITH_MINOR_MAX: usize = 7;
 const STEP_FLIGHTS_PER_LINK_MAX: usize = 2;
 
 /// Identifies a flight.
@@ -149,8 +153,31 @@ pub(super) fn ended_since(source: ViewSource<'_>, first: RecordId, now_us: u64) 
     flights
 }
 
-/// Thins out the messages of a long step. Its last ones have brought about the result.
-pub(super) fn latest_of_step(flights: Vec<Flight>) -> Vec<Flight> {
+/// Whether a message belongs to what the steps from the record `first` to the cursor tell. An
+/// earlier request may well go on beside them.
+pub(super) fn told_since<'a>(
+    source: ViewSource<'_>,
+    story: &'a Story,
+    first: RecordId,
+) -> impl Fn(&Flight) -> bool + 'a {
+    let steps = story.steps[story.step_at(first).unwrap_or(0)..].iter();
+    let clauses = steps
+        .take_while(|step| step.first < source.run.position())
+        .flat_map(|step| &step.clauses);
+    let told = set_of(clauses.filter_map(|clause| story.log.owner(clause.record)));
+    move |flight| {
+        let episode = story.log.owner(flight.key.origin);
+        flight.is_dropped || episode.is_none_or(|episode| told.contains(&episode))
+    }
+}
+
+/// Thins out the messages of a long step. Minor ones go first, and all together, since part of a
+/// round would mislead. Of the others, the last have brought about the result.
+pub(super) fn latest_of_step(mut flights: Vec<Flight>) -> Vec<Flight> {
+    let is_needed = |flight: &Flight| !flight.is_minor || flight.is_dropped;
+    if flights.len() > STEP_FLIGHTS_WITH_MINOR_MAX && flights.iter().any(is_needed) {
+        flights.retain(is_needed);
+    }
     let mut kept: Vec<Flight> = Vec::new();
     for flight in flights.into_iter().rev() {
         let on_link = kept

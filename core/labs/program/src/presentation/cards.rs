@@ -163,6 +163,11 @@ fn state_wordings(state: &str) -> Vec<&str> {
     wordings.push(&state[..words.join(" ").len()]);
     wordings.retain(|wording| !wording.is_empty());
     wordings.dedup();
+    // The rows show such values without Python's brackets.
+    let has_brackets = |wording: &&str| wording.contains(['[', '{']);
+    if !wordings.iter().all(has_brackets) {
+        wordings.retain(|wording| !has_brackets(wording));
+    }
     wordings
 }
 
@@ -202,13 +207,14 @@ fn with_variables(
             format!("disk[{name}]"),
             format!("disk['{name}']"),
         ];
-        let row = match variables
+        let mut row = match variables
             .iter()
             .find(|variable| spellings.contains(&variable.name))
         {
             Some(variable) => row(ctx, choice, label, variable, part),
             None => CardRow::values(label, Vec::new()),
         };
+        row.label = label.replace('_', " ");
         card.rows.push(row);
     }
     card.summary = summary(&card.rows[0]);
@@ -275,6 +281,9 @@ fn row(
                 CardRow::values(name, Vec::from_iter(last.map(item)))
             }
         },
+        (None, _) if choice.is_from_gallery && gallery::is_unset(name, &variable.text) => {
+            CardRow::values(name, Vec::new())
+        }
         (None, _) if variable.text == "None" => CardRow::values(name, Vec::new()),
         (None, _) => CardRow::values(name, vec![CardItem::text(&shown(&variable.text))]),
     }

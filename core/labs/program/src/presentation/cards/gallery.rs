@@ -97,10 +97,19 @@ pub(crate) fn variables(source: &str, role: &str) -> Option<&'static [&'static s
     Some(names)
 }
 
-/// Leaves out the part of a dict's entry, such as `P3: 330`, that would only distract.
+/// Whether a value only stands for "none yet".
+pub(super) fn is_unset(variable: &str, value: &str) -> bool {
+    (variable, value) == ("highest", "-1")
+}
+
+/// Leaves out the part of an item, such as `P3: 330`, that would only distract.
 pub(super) fn item_text(variable: &str, entry: &str) -> String {
     match (variable, entry.split_once(": ")) {
         ("answers" | "suspects", Some((process, _))) => process.into(),
+        // Maekawa's requests are a number, the length of a name for sorting, and that name.
+        ("queue", None) if let [_, _, name] = Vec::from_iter(entry.split(", "))[..] => {
+            name.trim_matches([')', ']', '\'']).into()
+        }
         ("orders", Some((_, order))) => order.into(),
         ("channels", Some((process, payments))) if payments != "[]" => {
             // Each payment is an id and an amount.
