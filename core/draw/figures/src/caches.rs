@@ -142,7 +142,11 @@ fn cache_card(cache: &CachePanelData) -> Card {
         for way in &used {
             let mut cells = way_cells(way);
             if used.len() > 1 {
-                cells[2].push(Chip::muted(format!("LRU {}", way.rank)));
+                cells[2].push(Chip::muted(match way.rank as usize {
+                    0 => "(MRU)".into(),
+                    rank if rank + 1 == used.len() => "(LRU)".into(),
+                    rank => format!("(rank {rank})"),
+                }));
             }
             card.add_line(cells, &way.line, &way.key, way.chosen);
         }

@@ -60,6 +60,21 @@ pub fn table_panel(
     }
 }
 
+/// A table without the columns that say nothing in any row.
+pub fn without_empty_columns(mut panel: Panel) -> Panel {
+    if let Panel::Table { columns, rows, .. } = &mut panel {
+        for column in (0..columns.len()).rev() {
+            if rows.iter().all(|(_, cells)| cells[column].text.is_empty()) && !rows.is_empty() {
+                columns.remove(column);
+                for (_, cells) in rows.iter_mut() {
+                    cells.remove(column);
+                }
+            }
+        }
+    }
+    panel
+}
+
 /// A chart with one line.
 pub const fn series(title: &'static str, unit: &'static str, fold: Aggregation) -> Series {
     Series {

@@ -57,10 +57,12 @@ const PARAM_LABELS: &[(&str, &str)] = &[
 /// Rules, and keys of a record's `data`, whose names do not explain themselves.
 const PLAIN_NAMES: &[(&str, &str)] = &[
     ("belief", "no conflicting lock holders"),
+    ("change-current-term", "no change before a commit"),
     ("fitting-reads", "causally consistent reads"),
     ("life", "incarnation"),
     ("news", "clients stay informed"),
     ("noop", "no-op"),
+    ("replicas-distinct", "enough copies on disk"),
     ("resource_id", "lock"),
     ("resource_ids", "locks"),
     ("txn", "transaction number"),

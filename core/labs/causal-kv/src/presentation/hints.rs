@@ -197,7 +197,6 @@ impl Hints {
                 version, stored, ..
             }) if cx.record.kind == RecordKind::Deliver => {
                 let Item { name, hue } = self.introduce(version);
-                hints.extend(self.held.release_callout(node, version.id()));
                 let short = match version.value {
                     Some(_) => key_in(&name).into(),
                     None => quote_name(&version.key),

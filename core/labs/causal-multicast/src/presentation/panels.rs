@@ -22,15 +22,14 @@ pub(crate) fn views(
     let hues = item_hues(prefix, processes);
     let caption =
         "If one multicast depends on another, every process delivers them in the same order.";
+    let if_different = if ctx.setup.no_buffer {
+        "Nothing enforces causal order."
+    } else {
+        "This is allowed only for concurrent multicasts."
+    };
     vec![
         buffers_panel(ctx, processes, &log, &hues),
-        log.panel(
-            prefix,
-            processes,
-            &hues,
-            caption,
-            "This is allowed only for concurrent multicasts.",
-        ),
+        log.panel(prefix, processes, &hues, caption, if_different),
         vectors_panel(ctx, processes),
     ]
 }
@@ -119,7 +118,9 @@ fn buffers_panel(
                     Topic::Waiting.about(me, i * ctx.processes() + usize::from(missing.component));
                 awaited.push(Chip::new(text, ChipStyle::Soft, Hue::Amber).with_question(question));
             }
-            let awaited = if awaited.is_empty() { dash() } else { awaited };
+            if awaited.is_empty() {
+                awaited.push(Chip::muted("Nothing: it could be delivered"));
+            }
             rows.push(ChipRow::new(vec![
                 header.clone(),
                 vector.clone(),

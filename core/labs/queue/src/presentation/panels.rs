@@ -248,7 +248,7 @@ pub(crate) fn views(
     panels.extend(ring::positions_panel(ctx, processes));
     panels.extend(queues::queue_panels(ctx, processes));
     panels.push(queues::lag_panel(ctx, processes));
-    panels.push(ring::brokers_panel(ctx, processes));
+    panels.push(ring::brokers_view(ctx, processes));
     panels.push(deliveries::panel(prefix, processes));
     panels
 }

@@ -163,7 +163,7 @@ pub(crate) fn views(
         votes_panel(ctx, servers),
         failure_detector_panel(ctx, servers),
     ];
-    panels.extend(configs::panel(ctx, servers));
+    panels.extend(configs::view(ctx, servers));
     panels.push(servers::panel(prefix, servers));
     panels
 }

@@ -210,9 +210,16 @@ fn queue_row(
         Chip::new(text, ChipStyle::Soft, Hue::Amber).with_question(Topic::Held.about(me, 0))
     };
     if ctx.setup.sequencer {
-        cells.push(
-            describe_blocker(ctx, durable).map_or_else(dash, |blocker| vec![awaited(blocker)]),
-        );
+        // The process knows a missing message only by an id, which the diagram does not show.
+        let next = durable.delivered_count + 1;
+        let blocker = describe_blocker(ctx, durable).map(|blocker| {
+            if durable.orders.contains_key(&next) {
+                format!("the message with number {next}")
+            } else {
+                blocker
+            }
+        });
+        cells.push(blocker.map_or_else(dash, |blocker| vec![awaited(blocker)]));
     } else if let Some(BlockedHead {
         awaited: missing, ..
     }) = queue_head(ctx, me, durable)
@@ -247,6 +254,7 @@ fn queue_cell(ctx: &Ctx, me: NodeId, durable: &Durable, hues: &ItemHues) -> Vec<
         let text = match durable.order_number(*key) {
             Some(number) => format!("{name} (no. {number})"),
             None if ctx.setup.sequencer => format!("{name} (no number)"),
+            None if ctx.setup.no_tiebreak => format!("{name} ({})", message.timestamp),
             None => format!(
                 "{name} ({}, {})",
                 message.timestamp,

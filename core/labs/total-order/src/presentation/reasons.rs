@@ -97,6 +97,12 @@ fn sequencer_reason(ctx: &Ctx, node: NodeId, note: &Note) -> Option<String> {
         Note::Queued { .. } if node == SEQUENCER => {
             format!("{me} is the sequencer, so it numbers this message next.")
         }
+        Note::Multicast { .. } | Note::Queued { .. } if ctx.setup.deliver_on_receive => {
+            format!("Broken on purpose: {me} does not wait for the message's number.")
+        }
+        Note::Multicast { .. } | Note::Queued { .. } if ctx.setup.skip_gaps => {
+            format!("Broken on purpose: {me} delivers the message once it has any number.")
+        }
         Note::Multicast { .. } | Note::Queued { .. } => {
             format!("{me} queues the message until it is next in the sequencer's order.")
         }

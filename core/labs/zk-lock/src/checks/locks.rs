@@ -141,8 +141,8 @@ impl Check<ZkLock> for MutualExclusion {
         let me = cx.ctx.name(record.node);
         let other = cx.ctx.name(blocker.client);
         let explain = format!(
-            "{me} is granted {} with token {}, but {other}'s node with token {token} is still \
-             ahead of it.",
+            "{me} is granted {} with token {}, but {other} still has a node with the earlier \
+             token {token}.",
             quote_name(&state.path),
             state.token
         );

@@ -11,7 +11,7 @@ use crate::protocol::note::{LockNote, LockStatus, SessionEvent};
 use crate::protocol::setup::LockMode;
 use crate::protocol::tree::{self, Op};
 use crate::protocol::{
-    Ctx, Entry, Message, Note, OpError, OpResult, Push, ToClient, ToServer, Zab, ZkLock,
+    Ctx, Entry, Message, Note, OpError, OpResult, Push, SyncMode, ToClient, ToServer, Zab, ZkLock,
 };
 use file::FileHints;
 use lightcone_base::format::capitalised;
@@ -167,7 +167,11 @@ fn server_hint(zab: &Zab) -> MessageHint {
         Zab::Ack { .. } => MessageHint::new(Hue::Purple).saying(&["ACK"]).faint(),
         Zab::Commit { .. } => MessageHint::new(Hue::Teal).saying(&["COMMIT"]),
         Zab::Forward { .. } => MessageHint::new(Hue::Blue).saying(&["forward"]).faint(),
-        Zab::Sync(_) => MessageHint::new(Hue::Teal),
+        Zab::Sync(sync) => match &sync.mode {
+            SyncMode::Snap(snapshot) => MessageHint::new(Hue::Teal)
+                .saying(&[&format!("SNAP up to {}", snapshot.zxid), "SNAP"]),
+            SyncMode::Diff | SyncMode::Trunc(_) => MessageHint::new(Hue::Teal),
+        },
         Zab::Validate { .. } | Zab::Answered { .. } => {
             MessageHint::new(Hue::Grey).faint().hidden_as(UPKEEP)
         }
@@ -321,6 +325,8 @@ impl Hints {
             "counter" => self.file.band(cx.ctx)?,
             "looking" => BandHint::new(Hue::Amber, &[&word]),
             _ if !self.serving.contains(&cx.record.node) => BandHint::new(Hue::Amber, &["Syncing"]),
+            // The leader's band has the first epoch, and neighbouring tags need the room.
+            "following" if band.number == Some(1) => BandHint::new(Hue::Grey, &[&word]),
             role => {
                 let hue = if role == "leading" {
                     Hue::Green

@@ -17,7 +17,7 @@ use crate::protocol::{
     Client, Ctx, File, Process, Server, ServerState, ZkLock, as_client, as_server,
 };
 use lightcone_base::inline_string::InlineString;
-use lightcone_lab_common::display::list_or_dash;
+use lightcone_lab_common::display::{list_or_dash, without_empty_columns};
 use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Badge, BadgeStatus, Band, Field, Panel};
@@ -328,7 +328,7 @@ pub(crate) fn views(
     let ctx = prefix.ctx;
     let mut panels = vec![
         queue::panel(prefix, processes),
-        lock_queues::tree_panel(ctx, processes),
+        without_empty_columns(lock_queues::tree_panel(ctx, processes)),
         file::contents_panel(ctx, processes),
         sessions::panel(ctx, processes),
         ensemble::logs_panel(ctx, processes),

@@ -4,7 +4,7 @@ use super::queues::{delayed_until_us, invisible_until_us, is_uncommitted, why_he
 use super::ring::serving_brokers;
 use crate::presentation::labels::{id_text, receipt_text};
 use crate::protocol::note::{DeliveryState, MoveReason, TransitionNote};
-use crate::protocol::{Ctx, Delivery, Id, MessagePhase, Note, Queue};
+use crate::protocol::{BrokerReply, Ctx, Delivery, Id, Message, MessagePhase, Note, Queue};
 use lightcone_base::format::pluralize;
 use lightcone_base::json::Payload;
 use lightcone_lab_common::chips::{ROWS_MAX, dash, omission_note};
@@ -12,7 +12,7 @@ use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::{ProcessView, TracePrefix};
 use lightcone_trace::frame::{Chip, ChipRow, ChipStyle, Panel};
 use lightcone_trace::hints::Hue;
-use lightcone_trace::{NodeId, Record, RecordId};
+use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -111,6 +111,17 @@ fn message_histories<'a>(prefix: &TracePrefix<'a, Queue>) -> Vec<MessageHistory<
                 let i = position(&mut all, transition.id, &transition.queue);
                 all[i].apply(id, record, transition);
             }
+            // A broker may deliver a body that it has never saved, if its disk is corrupt.
+            _ if record.kind == RecordKind::Send => {
+                if let Message::Answer {
+                    answer: BrokerReply::Delivered { item, .. },
+                    ..
+                } = prefix.history.messages.at(record.message as usize)
+                {
+                    let i = position(&mut all, item.id, &item.queue);
+                    all[i].body = all[i].body.or(item.body.as_ref());
+                }
+            }
             _ => {}
         }
     }
@@ -164,6 +175,7 @@ fn state_chip(
 /// `deadline_us` is the end of the visibility timeout, if the delivery is still open.
 fn outcome_chip(
     prefix: &TracePrefix<'_, Queue>,
+    message: &MessageHistory<'_>,
     attempt: &Attempt,
     deadline_us: Option<u64>,
 ) -> Chip {
@@ -171,9 +183,20 @@ fn outcome_chip(
         (Some((MoveReason::Acknowledged, us)), _) => ("Acked at", us, Hue::Green),
         (Some((MoveReason::RemovedOnDelivery, us)), _) => ("Deleted at", us, Hue::Grey),
         (Some((MoveReason::Nacked, us)), _) => ("Returned at", us, Hue::Red),
+        (Some((MoveReason::DeliveryLimit, us)), _) => ("Given up at", us, Hue::Red),
         (Some((_, us)), _) => ("No ack by", us, Hue::Red),
         (None, Some(us)) => ("Ack due by", us, Hue::Black),
-        (None, None) => return Chip::muted("No ack recorded"),
+        (None, None) => {
+            let is_acked =
+                |other: &&Attempt| matches!(other.end, Some((MoveReason::Acknowledged, _)));
+            return Chip::muted(match message.attempts.iter().find(is_acked) {
+                Some(other) => format!(
+                    "Ended by {}'s ack",
+                    prefix.ctx.name(other.delivery.consumer)
+                ),
+                None => "No ack recorded".into(),
+            });
+        }
     };
     Chip::new(
         format!("{words} {}", prefix.format_time(us)),
@@ -223,7 +246,7 @@ pub(super) fn panel(
                     } else {
                         None
                     };
-                    attempt_cells(prefix, attempt, deadline_us)
+                    attempt_cells(prefix, message, attempt, deadline_us)
                 }
                 None => [dash(), dash(), dash(), dash()],
             });
@@ -271,6 +294,7 @@ pub(super) fn panel(
 /// The columns "To", "Sent", "Receipt" and "Outcome".
 fn attempt_cells(
     prefix: &TracePrefix<'_, Queue>,
+    message: &MessageHistory<'_>,
     attempt: &Attempt,
     deadline_us: Option<u64>,
 ) -> [Vec<Chip>; 4] {
@@ -282,7 +306,7 @@ fn attempt_cells(
         Chip::bold(ctx.name(consumer)),
         Chip::text(prefix.format_time(attempt.sent_us)),
         Chip::text(receipt_text(ctx, receipt)),
-        outcome_chip(prefix, attempt, deadline_us),
+        outcome_chip(prefix, message, attempt, deadline_us),
     ];
     chips.map(|chip| vec![chip])
 }

@@ -6,7 +6,7 @@ use crate::protocol::members::Rings;
 use crate::protocol::positions::{Positions, QUEUES_MAX};
 use crate::protocol::{Ctx, MemberStatus, MembershipTable, MessagePhase, Queue, Ring, as_broker};
 use lightcone_base::sort::{map_of, set_of, sort_by_key};
-use lightcone_lab_common::display::{mark_if, names_or_dash, table_panel};
+use lightcone_lab_common::display::{mark_if, names_or_dash, table_panel, without_empty_columns};
 use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::ProcessView;
 use lightcone_trace::NodeId;
@@ -403,6 +403,19 @@ fn moving_arcs(rings: &Rings, drawn: &[NodeId]) -> Vec<RingMove> {
         .zip(previous_points)
         .filter_map(moving_arc)
         .collect()
+}
+
+/// The released panel, with the shares after changes only while a change is pending.
+pub(super) fn brokers_view(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
+    const NEXT_SHARE: usize = 2;
+    let mut panel = brokers_panel(ctx, processes);
+    if let Panel::Table { rows, .. } = &mut panel {
+        let cells = rows.iter_mut().map(|(_, cells)| &mut cells[NEXT_SHARE]);
+        for unchanged in cells.filter(|cell| cell.mark == Highlight::Plain) {
+            unchanged.text.clear();
+        }
+    }
+    without_empty_columns(panel)
 }
 
 /// A table of each broker's status and share of the ring.

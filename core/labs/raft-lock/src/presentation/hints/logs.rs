@@ -36,10 +36,11 @@ fn describe_own_change(cx: &Cx<'_>) -> Option<String> {
     let Note::Saved(saved) = cx.note()? else {
         return None;
     };
-    let mut commands = saved.entries.iter().rev().map(|entry| &*entry.command);
-    commands.find_map(|command| match command {
+    let mut entries = saved.entries.iter().enumerate().rev();
+    entries.find_map(|(offset, entry)| match &*entry.command {
         Command::Configure(config) if !config.is_joint() => {
-            Some(format!("Appends {}", config.describe(cx.ctx)))
+            let index = saved.from + offset as Index;
+            Some(format!("Entry {index}: {}", config.describe(cx.ctx)))
         }
         _ => None,
     })
@@ -112,9 +113,12 @@ impl Logs {
         if !after.starts_with(before) {
             return Some(format!("Log {} → {new}", format_terms(before)));
         }
-        let Some((_, Message::AppendEntries { .. })) = cx.trigger() else {
-            return describe_own_change(cx);
-        };
+        match cx.trigger() {
+            Some((_, Message::AppendEntries { .. })) => {}
+            // The commit that leads to a further change has a callout of its own.
+            Some(_) => return None,
+            None => return describe_own_change(cx),
+        }
         let leaders = self.terms.get(&sender(cx)?)?;
         let differs = after.iter().zip(leaders).any(|(own, other)| own != other);
         differs.then(|| format!("Log {new} ≠ {}", format_terms(leaders)))

@@ -2,11 +2,16 @@
 
 use crate::protocol::log::config::format_servers;
 use crate::protocol::{Ctx, Index, RaftLock, as_server};
-use lightcone_lab_common::display::table_panel;
+use lightcone_lab_common::display::{table_panel, without_empty_columns};
 use lightcone_protocol::ProcessView;
 use lightcone_trace::NodeId;
 use lightcone_trace::explanation::Topic;
 use lightcone_trace::frame::{Cell, Highlight, Panel};
+
+/// The released panel, for a narrow pane.
+pub(super) fn view(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Option<Panel> {
+    panel(ctx, servers).map(without_empty_columns)
+}
 
 /// `None` if the run neither sets nor changes its voters.
 pub(crate) fn panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Option<Panel> {
@@ -68,9 +73,10 @@ fn row_cells(
 }
 
 fn majority_cell(ctx: &Ctx, voters: u16) -> Cell {
-    if voters == 0 {
-        return Cell::plain("");
-    }
-    let majority = voters.count_ones() / 2 + 1;
-    Cell::plain(format!("{majority} of {}", format_servers(ctx, voters)))
+    let names = format_servers(ctx, voters);
+    Cell::plain(match voters.count_ones() {
+        0 => String::new(),
+        1 => format!("{names} alone"),
+        count => format!("{} of {names}", count / 2 + 1),
+    })
 }
