@@ -37,12 +37,12 @@ use crate::view::ViewSource;
 use lightcone_diagram::scene::Point;
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
-use lightcone_trace::RecordId;
 use lightcone_trace::RecordKind::{self, Crash, Partition, Pause, Request, Send};
 use lightcone_trace::cards::{Arrangement, CardItem};
 use lightcone_trace::frame::{Frame, Status};
 use lightcone_trace::hints::Hue;
-use network::{FaultKind, LinkFault, Network};
+use lightcone_trace::{Action, RecordId};
+use network::{FaultKind, Network};
 use process::Process;
 
 const TEXT: Font = Font::PLAIN.sized(1.0);
@@ -156,13 +156,15 @@ impl System {
 
     /// Makes it the picture of the step that lasts from the record `first` to the cursor of
     /// `source`. The cards show the result that its sentence tells, and the arrows the messages
-    /// that led there. Heartbeats and the delays of links are not what a step is about.
+    /// that led there. Heartbeats are not what a step is about, and neither are the delays of
+    /// links, unless it changes them.
     pub(crate) fn show_step(&mut self, source: ViewSource<'_>, story: &Story, first: RecordId) {
+        let is_told = flight::told_since(source, story, first);
+        let mut flights = flight::ended_since(source, first, self.now_us, &is_told);
         // A later fault must not put a cross on a message that has arrived.
-        let mut flights = flight::ended_since(source, first, self.now_us);
         flights.retain(|flight| flight.is_dropped || !self.is_doomed(flight));
-        flights.extend(self.flights.drain(..).filter(|flight| !flight.is_routine));
-        flights.retain(flight::told_since(source, story, first));
+        let under_way = self.flights.drain(..);
+        flights.extend(under_way.filter(|flight| !flight.is_routine && is_told(flight.key.origin)));
         self.flights = flight::latest_of_step(flights);
 
         // A bus is idle again when the step is over, but not while these messages use it.
@@ -175,8 +177,18 @@ impl System {
             }
         }
 
-        let is_loss = |fault: &LinkFault| matches!(fault.kind, FaultKind::Cut | FaultKind::Lossy);
-        self.network.faults.retain(is_loss);
+        let changes_link = first < source.run.position()
+            && matches!(source.run.action_of(first), Some(Action::Link { .. }));
+        self.is_architecture &= !changes_link;
+        let flights = &self.flights;
+        self.network.faults.retain(|fault| match fault.kind {
+            // A lost message has a cross of its own.
+            FaultKind::Cut => !flights
+                .iter()
+                .any(|flight| flight.is_dropped && fault.is_on(flight.from, flight.to)),
+            FaultKind::Lossy => true,
+            _ => changes_link,
+        });
     }
 
     fn is_doomed(&self, flight: &Flight) -> bool {

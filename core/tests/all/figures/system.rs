@@ -469,6 +469,16 @@ fn a_step_keeps_its_multicast_and_leaves_out_a_round_of_acknowledgements() {
 }
 
 #[test]
+fn an_authors_step_shows_the_messages_of_its_handler() {
+    let (run, index) = run_builtin_with_index("raft-lock", "figure-8-c");
+    let mut figure = ViewFigure::default();
+    figure.view = ViewId::System;
+    figure.moment = Moment::Step(2);
+    let scene = figure.lay_out(ViewSource::of(&run, &index)).unwrap();
+    assert!(words(&scene.items).contains(&"Rejected"));
+}
+
+#[test]
 fn a_bus_is_not_idle_under_the_messages_of_a_step() {
     let words = step_words("lab mesi; C1 write x 1", 1);
     assert!(words.contains(&"BusRdX x".to_string()), "{words:?}");

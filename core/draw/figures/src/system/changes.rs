@@ -68,9 +68,15 @@ impl System {
     /// Marks what has changed since the instant of the record `first` began.
     pub(crate) fn mark_changes_since(&mut self, source: ViewSource<'_>, first: RecordId) {
         let trace = source.run.trace();
-        if first < source.run.position()
-            && let Some(earlier) = replay(source, trace.first_at(trace.record(first).at_us))
-        {
+        if first >= source.run.position() {
+            return;
+        }
+        // That the processes have started is no change.
+        let since = match trace.record(first).at_us {
+            0 => first,
+            at_us => trace.first_at(at_us),
+        };
+        if let Some(earlier) = replay(source, since) {
             mark_differences(&mut self.processes, &earlier);
         }
     }
@@ -92,10 +98,18 @@ fn mark_differences(processes: &mut [Process], earlier: &[Process]) {
         }
 
         for (number, row) in process.card.rows.iter().enumerate() {
-            // Rows may change places, and several may have the same label.
-            let old_rows = before.card.rows.iter().filter(|old| old.label == row.label);
+            // Rows may change places, and several may have the same label. The most similar one is
+            // the earlier form of this row.
+            let similarity = |&(old_number, old): &(usize, &CardRow)| {
+                let common = row.items.iter().filter(|item| old.items.contains(item));
+                (common.count(), old_number == number)
+            };
+            let old_rows = before.card.rows.iter().enumerate();
+            let old_row = old_rows
+                .filter(|(_, old)| old.label == row.label)
+                .max_by_key(similarity);
             for position in 0..row.items.len() {
-                if !old_rows.clone().any(|old| had_item(old, row, position)) {
+                if !old_row.is_some_and(|(_, old)| had_item(old, row, position)) {
                     process.changed_items.push((number, position));
                 }
             }

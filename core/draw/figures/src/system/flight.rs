@@ -7,6 +7,7 @@ use lightcone_base::sort::set_of;
 use lightcone_diagram::drawn_message;
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
+use lightcone_trace::causality::step_input;
 use lightcone_trace::frame::{Frame, InFlightFrame};
 use lightcone_trace::hints::{Hue, Stroke};
 use lightcone_trace::{DropReason, MessageId, Record, RecordId, RecordKind, drop_reason};
@@ -123,9 +124,14 @@ fn dropped_flights(source: ViewSource<'_>, frame: &Frame) -> Vec<Flight> {
     flights
 }
 
-/// The messages that have arrived or been lost since the record `first`, without routine ones. Each
-/// is shown as it was a little beyond half of its way.
-pub(super) fn ended_since(source: ViewSource<'_>, first: RecordId, now_us: u64) -> Vec<Flight> {
+/// The told messages that have arrived or been lost since the record `first`, without routine ones.
+/// Each is shown as it was a little beyond half of its way.
+pub(super) fn ended_since(
+    source: ViewSource<'_>,
+    first: RecordId,
+    now_us: u64,
+    is_told: &dyn Fn(RecordId) -> bool,
+) -> Vec<Flight> {
     let trace = source.run.trace();
     let words = source.words();
     let mut flights = Vec::new();
@@ -136,9 +142,11 @@ pub(super) fn ended_since(source: ViewSource<'_>, first: RecordId, now_us: u64) 
     } else {
         end
     };
-    for record in (first..end).map(|id| trace.record(id)) {
+    for id in first..end {
+        let record = trace.record(id);
         if matches!(record.kind, RecordKind::Receive | RecordKind::Drop)
             && let Some(message) = record.message_id()
+            && (is_told(id) || is_told(trace.message(message).send))
             && !is_routine(source, message)
             && !source
                 .index
@@ -153,21 +161,29 @@ pub(super) fn ended_since(source: ViewSource<'_>, first: RecordId, now_us: u64) 
     flights
 }
 
-/// Whether a message belongs to what the steps from the record `first` to the cursor tell. An
-/// earlier request may well go on beside them.
+/// Whether a record belongs to what the steps from the record `first` to the cursor tell. An earlier
+/// request may well go on beside them.
 pub(super) fn told_since<'a>(
-    source: ViewSource<'_>,
+    source: ViewSource<'a>,
     story: &'a Story,
     first: RecordId,
-) -> impl Fn(&Flight) -> bool + 'a {
+) -> impl Fn(RecordId) -> bool + 'a {
+    let trace = source.run.trace();
     let steps = story.steps[story.step_at(first).unwrap_or(0)..].iter();
     let clauses = steps
         .take_while(|step| step.first < source.run.position())
         .flat_map(|step| &step.clauses);
-    let told = set_of(clauses.filter_map(|clause| story.log.owner(clause.record)));
-    move |flight| {
-        let episode = story.log.owner(flight.key.origin);
-        flight.is_dropped || episode.is_none_or(|episode| told.contains(&episode))
+    // An author's step may be at a record that no clause is about.
+    let records = Vec::from_iter(clauses.map(|clause| clause.record).chain([first]));
+    let episodes = set_of(records.iter().filter_map(|&id| story.log.owner(id)));
+    let input_of = move |id: RecordId| (id < trace.len()).then(|| step_input(trace, id))?;
+    let handlers = set_of(records.into_iter().filter_map(input_of));
+    move |id| {
+        story
+            .log
+            .owner(id)
+            .is_none_or(|episode| episodes.contains(&episode))
+            || input_of(id).is_some_and(|input| handlers.contains(&input))
     }
 }
 
@@ -183,7 +199,11 @@ pub(super) fn latest_of_step(mut flights: Vec<Flight>) -> Vec<Flight> {
         let on_link = kept
             .iter()
             .filter(|other| (other.from, other.to) == (flight.from, flight.to));
-        if kept.len() < STEP_FLIGHTS_MAX && on_link.count() < STEP_FLIGHTS_PER_LINK_MAX {
+        let is_repeated = on_link.clone().any(|other| {
+            (&other.wordings, other.is_dropped) == (&flight.wordings, flight.is_dropped)
+        });
+        let has_room = kept.len() < STEP_FLIGHTS_MAX && on_link.count() < STEP_FLIGHTS_PER_LINK_MAX;
+        if has_room && !is_repeated {
             kept.insert(0, flight);
         }
     }

@@ -45,6 +45,12 @@ pub(super) struct LinkFault {
     pub value: String,
 }
 
+impl LinkFault {
+    pub(super) fn is_on(&self, from: usize, to: usize) -> bool {
+        (self.from, self.to) == (from, to) || self.is_two_way && (self.to, self.from) == (from, to)
+    }
+}
+
 impl Network {
     pub(super) fn new(frame: &NetworkFrame, names: &[String], words: &Words) -> Network {
         let partition = sides_of(frame).map(|sides| {
