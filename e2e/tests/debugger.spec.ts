@@ -130,3 +130,12 @@ test('the debugger scrolls to the handler and the process that violated a rule',
   await expect(ranLines(page).filter({ hasText: 'def on_request' })).toBeInViewport({ ratio: 0.9 });
   await expect(variables(page).getByRole('columnheader', { name: 'P16 at fault' })).toBeInViewport({ ratio: 0.9 });
 });
+
+test('a program from the gallery shows its bookkeeping only on request', async ({ page }) => {
+  await start(page, '#lab=program/central-lock');
+  await page.keyboard.press('End');
+  const names = variables(page).getByRole('rowheader');
+  await expect(names).toHaveText(['queue']);
+  await variables(page).getByRole('button', { name: 'Show all variables' }).click();
+  await expect(names).toContainText(['queue', 'arrivals']);
+});

@@ -4,7 +4,7 @@ use crate::ui::controls::{ControlProps, bounds_of, send, table_head, use_size, u
 use lightcone_base::format::{format_amount, with_thousands};
 use lightcone_base::json::quote;
 use lightcone_engine::Run;
-use lightcone_labs::program::variable_rank;
+use lightcone_labs::program::{main_variables, variable_rank};
 use lightcone_model::Model;
 use lightcone_model::page::command::Command;
 use lightcone_model::session::descriptions::event_description;
@@ -34,6 +34,7 @@ struct HistoryTarget {
 pub(crate) fn VariablesView(ControlProps { model, on_command }: &ControlProps) -> Html {
     let s = model.get();
     let target = use_state(|| None::<HistoryTarget>);
+    let shows_all = use_state(|| false);
     let area = use_node_ref();
     let focus = s.debugged_handler().map(|handler| handler.node);
     let moment = (
@@ -72,7 +73,7 @@ pub(crate) fn VariablesView(ControlProps { model, on_command }: &ControlProps) -
                     {on_command}
                 />
             } else {
-                { render_table(&s, focus, &set_target.reform(Some)) }
+                { render_table(&s, focus, &shows_all, &set_target.reform(Some)) }
             }
         </div>
     }
@@ -256,7 +257,28 @@ impl Cell<'_> {
     }
 }
 
-fn render_table(s: &Session, focus: Option<NodeId>, on_select: &Callback<HistoryTarget>) -> Html {
+/// Leaves out the bookkeeping of a program from the gallery, unless the debugged handler has
+/// changed it.
+fn keep_main_rows(rows: &mut Vec<&str>, source: &str, debugged: Option<&ProcessVariables>) {
+    let Some(main) = main_variables(source) else {
+        return;
+    };
+    let is_changed =
+        |name| debugged.is_some_and(|process| Cell::new(0, process, name).is_changed());
+    rows.retain(|&name| {
+        let key = name
+            .strip_prefix("disk[")
+            .and_then(|rest| rest.strip_suffix(']'));
+        main.contains(&key.unwrap_or(name).trim_matches('\'')) || is_changed(name)
+    });
+}
+
+fn render_table(
+    s: &Session,
+    focus: Option<NodeId>,
+    shows_all: &UseStateHandle<bool>,
+    on_select: &Callback<HistoryTarget>,
+) -> Html {
     let processes = s.debugger().process_variables();
     let names = s.run().display_names();
 
@@ -267,12 +289,15 @@ fn render_table(s: &Session, focus: Option<NodeId>, on_select: &Callback<History
         .collect();
     rows.sort_unstable();
     rows.dedup();
-    rows.sort_by_cached_key(|name| {
-        variable_rank(
-            s.document.program().map_or("", |program| program.source),
-            name,
-        )
-    });
+    let source = s.document.program().map_or("", |program| program.source);
+    rows.sort_by_cached_key(|name| variable_rank(source, name));
+
+    let count = rows.len();
+    if !**shows_all {
+        let debugged = focus.and_then(|node| processes.get(usize::from(node)));
+        keep_main_rows(&mut rows, source, debugged);
+    }
+    let show_all = Callback::from(shows_all.setter()).reform(|_: MouseEvent| true);
 
     let name_chars = rows
         .iter()
@@ -299,7 +324,7 @@ fn render_table(s: &Session, focus: Option<NodeId>, on_select: &Callback<History
                     { render_traceback(name, failure) }
                 }
             }
-            if rows.is_empty() {
+            if count == 0 {
                 <p class="empty">{ "The attributes of self appear here." }</p>
             } else {
                 <table
@@ -314,7 +339,12 @@ fn render_table(s: &Session, focus: Option<NodeId>, on_select: &Callback<History
                     </thead>
                     <tbody>{ for rows.iter().map(|name| row(name)) }</tbody>
                 </table>
-                <p class="note">{ "Click a name or a value for its history." }</p>
+                <p class="note">
+                    { "Click a name or a value for its history. " }
+                    if rows.len() < count {
+                        <button class="link" onclick={show_all}>{ "Show all variables" }</button>
+                    }
+                </p>
             }
         </>
     }

@@ -97,6 +97,19 @@ pub(crate) fn variables(source: &str, role: &str) -> Option<&'static [&'static s
     Some(names)
 }
 
+/// The variables that show the idea of a program from the gallery, which is not in its clients.
+/// `None` if the program has been changed, since its author then knows best what matters.
+pub fn main_variables(source: &str) -> Option<Vec<&'static str>> {
+    let example = example_with_title(source).filter(|example| example.source == source)?;
+    let rows = VARIABLES
+        .iter()
+        .filter(|(program, role, _)| *program == example.id && *role != "client");
+    let names = rows
+        .flat_map(|(.., labels)| *labels)
+        .map(|label| source_of(label).0);
+    Some(Vec::from_iter(names)).filter(|names| !names.is_empty())
+}
+
 /// Whether a value only stands for "none yet".
 pub(super) fn is_unset(variable: &str, value: &str) -> bool {
     (variable, value) == ("highest", "-1")
