@@ -40,3 +40,13 @@ test('tables show their rows and conclusion, and their menu copies them in each 
   }
   await expect(page.getByText('Copied the table to the clipboard.')).toBeVisible();
 });
+
+test('a table that does not fit says which rows are in view', async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await start(page, '#lab=mesi&scenario=intro');
+  await page.keyboard.press('End');
+  const header = page.getByRole('region', { name: 'Accesses' }).locator('header');
+  await expect(header).toHaveAttribute('data-rows', /^Rows [2-7] to 8 of 8$/);
+  await page.keyboard.press('Home');
+  await expect(header).not.toHaveAttribute('data-rows');
+});

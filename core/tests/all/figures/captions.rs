@@ -104,3 +104,11 @@ fn simultaneous_requests_are_at_one_height_although_they_take_two_steps() {
     let heights = Vec::from_iter(arrows.iter().map(|arrow| arrow.from.1));
     assert_eq!(heights, [heights[0]; 6]);
 }
+
+#[test]
+fn a_brokers_band_has_the_torn_body_that_it_delivers() {
+    let (run, index) = crate::common::run_builtin_with_index("queue", "torn-record");
+    let figure = super::paper::figure(&run, &index, super::effects::RIGHT);
+    let words = all_words(&figure.scene);
+    assert!(words.contains("twelv: invisible"), "{words}");
+}

@@ -5,7 +5,7 @@ mod plumbing;
 
 use super::labels;
 use crate::protocol::ControlKind;
-use crate::protocol::note::{DeliveryState, MoveReason, RequestResult, TransitionNote};
+use crate::protocol::note::{DeliveryState, MoveReason, RequestResult};
 use crate::protocol::{
     BrokerReply, ClientRequest, Ctx, Id, Message, MessagePhase, Note, Queue, StoredMessage,
 };
@@ -198,12 +198,12 @@ impl Hints {
         }
     }
 
-    fn state_band(&self, ctx: &Ctx, transition: &TransitionNote) -> BandHint {
-        let name = self.name(ctx, transition.id);
-        let (hue, word) = match transition.to {
+    fn state_band(&self, ctx: &Ctx, id: Id, state: DeliveryState, reason: MoveReason) -> BandHint {
+        let name = self.name(ctx, id);
+        let (hue, word) = match state {
             DeliveryState::Ready => (Hue::Blue, "ready"),
             DeliveryState::InFlight => (Hue::Amber, "invisible"),
-            DeliveryState::Acked if transition.reason == MoveReason::RemovedOnDelivery => {
+            DeliveryState::Acked if reason == MoveReason::RemovedOnDelivery => {
                 (Hue::Grey, "deleted")
             }
             DeliveryState::Acked => (Hue::Green, "acked"),
@@ -266,7 +266,7 @@ impl Hints {
             }) => self.set_owner(node, queue, *from_now, hints),
             Some(Note::Moved(transition)) => {
                 self.change_track(node, &transition.queue).message_band =
-                    Some(self.state_band(cx.ctx, transition));
+                    Some(self.state_band(cx.ctx, transition.id, transition.to, transition.reason));
                 if transition.reason == MoveReason::Expired {
                     hints.push(Hint::Callout("Timeout".into()));
                 }
@@ -466,6 +466,7 @@ impl DiagramHints<Queue> for Hints {
 
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         self.summary_hints.clear();
+        self.changed_queues.clear();
         let node = cx.record.node;
         if let Some(Message::Answer {
             answer: BrokerReply::Delivered { item, .. },
@@ -482,7 +483,17 @@ impl DiagramHints<Queue> for Hints {
             } = message
                 && let Some(body) = &item.body
             {
+                let name = self.name(cx.ctx, item.id);
                 self.set_body(item.id, body);
+                if self.name(cx.ctx, item.id) != name {
+                    let band = self.state_band(
+                        cx.ctx,
+                        item.id,
+                        DeliveryState::InFlight,
+                        MoveReason::Delivered,
+                    );
+                    self.change_track(node, &item.queue).message_band = Some(band);
+                }
             }
             if let Message::Ask {
                 n,
@@ -500,7 +511,6 @@ impl DiagramHints<Queue> for Hints {
             hints.push(Hint::Message(id, self.message(cx, message)));
             self.plumbing.mark(cx, id, message, &mut self.summary_hints);
         }
-        self.changed_queues.clear();
         self.update_tracks(cx, hints);
         self.assign_roles(cx, hints);
         self.summary_hints.extend(self.short_texts.take_hints());

@@ -44,7 +44,7 @@ pub(super) fn cards(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -> Cards {
         counter: 1,
     };
     Cards::new(arrangement, cards)
-        .with_legend(CardItem::new("", ItemStyle::Filled, Hue::Green), "holds")
+        .with_legend(CardItem::new("", ItemStyle::Filled, Hue::Green), "granted")
         .with_legend(CardItem::new("", ItemStyle::Soft, Hue::Amber), "waits")
         .with_legend(transaction(first, true), "committed")
         .with_legend(transaction(first, false), "not known committed")

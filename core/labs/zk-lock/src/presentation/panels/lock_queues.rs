@@ -95,10 +95,10 @@ fn node_cells(
     };
     let watchers = watcher_names(ctx, processes, path);
     let mark = mark_if(!watchers.is_empty(), Highlight::Held);
-    let next = if node.owner == 0 {
-        node.next_sequence.to_string()
-    } else {
-        "–".into()
+    let next = match (node.owner, ctx.setup.broken.sequence_wraps) {
+        (0, true) => (node.next_sequence as i32).to_string(),
+        (0, false) => node.next_sequence.to_string(),
+        _ => "–".into(),
     };
     vec![
         owner,

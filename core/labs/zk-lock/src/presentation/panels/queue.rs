@@ -152,7 +152,7 @@ pub(super) fn panel(
 
         let (state, detail) = match (node.removal, attempt) {
             (Some(removal), _) => describe_removal(node, removal, believer.is_some()),
-            (None, Some((_, attempt))) => describe_attempt(node, attempt, &nodes),
+            (None, Some((_, attempt))) => describe_attempt(ctx, node, attempt, &nodes),
             (None, None) => describe_unclaimed(node, processes, tree),
         };
         let item = tree.and_then(|tree| tree.nodes.keys().position(|path| path == node.path));
@@ -237,6 +237,7 @@ fn describe_removal(node: &LockNode<'_>, removal: Removal, is_believed_held: boo
 }
 
 fn describe_attempt(
+    ctx: &Ctx,
     node: &LockNode<'_>,
     attempt: &LockAttempt,
     nodes: &[LockNode<'_>],
@@ -270,6 +271,10 @@ fn describe_attempt(
                 .iter()
                 .any(|other| other.path == watched && other.removal.is_none());
             let text = match sequence_number(watched) {
+                // The client may have lost its watch without knowing it.
+                Some(number) if ctx.setup.broken.watches_forgotten => {
+                    format!("Waits for #{number}")
+                }
                 Some(number) if is_removed => format!("Watches #{number}, which is gone"),
                 Some(number) => format!("Watches #{number}"),
                 None => "Watches all nodes".into(),
