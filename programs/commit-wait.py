@@ -239,7 +239,7 @@ def outcome(processes):
 
 
 def scenario_write_then_read():
-    """P1 waits out the clock error, so P2's read sees the write."""
+    """Clocks may be 20 ms off. P1 waits that out before it commits."""
     at(10, "P1", "write", value=1)
     at(60, "P2", "read")
     until(95)

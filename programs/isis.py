@@ -228,7 +228,7 @@ def outcome(processes):
 
 
 def scenario_one_broadcast():
-    """P1 collects proposals and announces the highest priority."""
+    """P1 picks the highest proposal. The higher name wins a tie."""
     at(5, "P1", "broadcast")
     until(70)
 

@@ -286,7 +286,7 @@ def outcome(processes):
 
 
 def scenario_one_entry():
-    """P1 locks only its quorum: its row and its column."""
+    """In a 2 by 2 grid, P1 locks its row (P2) and its column (P3)."""
     at(5, "P1", "enter")
     until(80)
 

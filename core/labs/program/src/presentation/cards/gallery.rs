@@ -17,7 +17,7 @@ const VARIABLES: &[(&str, &str, &[&str])] = &[
     ("central-lock", "server", &["holder", "waiting"]),
     ("central-lock", ANY_ROLE, &[]),
     ("chain-replication", "client", &["head", "tail"]),
-    ("chain-replication", "server", &["hist", "acked"]),
+    ("chain-replication", "server", &["history", "acked"]),
     ("chain-replication", "master", &["removed"]),
     (
         "chandy-lamport",
@@ -70,11 +70,12 @@ pub(crate) enum Part {
     Last,
 }
 
-/// The variable behind a row. A few rows name a place in a list, which has a meaning of its own.
+/// The variable behind a row. A few rows spell out its name, or name a place in a list.
 pub(crate) fn source_of(label: &str) -> (&str, Part) {
     match label {
         "holder" => ("queue", Part::First),
         "waiting" => ("queue", Part::AfterFirst),
+        "history" => ("hist", Part::All),
         "head" => ("chain", Part::First),
         "tail" => ("chain", Part::Last),
         "last message no." => ("received", Part::Last),
