@@ -21,10 +21,10 @@ const SCALE_MAX: f32 = 1.6;
 /// The usual height of the key. The scale does not depend on the real one, which grows with a run.
 const KEY_HEIGHT: f32 = 100.0;
 
-const STATE_SIZE: Point = (74.0, 56.0);
+const STATE_SIZE: Point = (69.0, 56.0);
 const STATE_CORNER_RADIUS: f32 = 12.0;
 /// The distance between two states' centres, which leaves room for a label between them.
-const PITCH: f32 = 180.0;
+const PITCH: f32 = 186.0;
 /// The distance from the row's axis to the arrows between neighbours.
 const STRAIGHT_OFFSET: f32 = 10.0;
 /// The shortest arc meets a state this far from its middle, and each longer one a step nearer.
