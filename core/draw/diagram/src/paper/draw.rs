@@ -555,6 +555,7 @@ impl<'a> Artist<'a> {
         let later = graph.nodes.iter().zip(&self.placement.ys);
         let at_us = content.trace.record(event).at_us;
         let earlier = later.take_while(|(node, _)| node.at_us < at_us);
+        let earlier = earlier.filter(|(node, _)| node.has_time());
         let at = (number.0, earlier.fold(y, |y, (_, other)| y.max(*other)));
         self.painter.owner = Some(ShapeOwner::Event(event));
         self.painter.draw_anchor(at);

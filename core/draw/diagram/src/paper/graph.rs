@@ -109,6 +109,11 @@ impl Node {
         Some(shape)
     }
 
+    /// An arrow that gets no further ends at no particular time.
+    pub(super) fn has_time(&self) -> bool {
+        !matches!(self.key.1, Slot::Unreceived(_))
+    }
+
     /// Whether it is a chip outside an outer lane.
     pub(super) fn is_in_margin(&self) -> bool {
         self.offsets[0] != 0.0
@@ -227,7 +232,7 @@ impl Graph {
             None => (id, Slot::Loss),
         };
         let after = self.nodes.partition_point(|node| node.key <= key);
-        after.checked_sub(1)
+        self.nodes[..after].iter().rposition(Node::has_time)
     }
 }
 

@@ -269,8 +269,7 @@ impl<'a> Placer<'a> {
         }
         self.placement.ys.push(y);
 
-        // An arrow that has not arrived ends at no particular time.
-        if !matches!(node.key.1, Slot::Unreceived(_)) {
+        if node.has_time() {
             self.latest = self.latest.max(y);
         }
         if is_across {
