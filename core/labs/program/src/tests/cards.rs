@@ -188,14 +188,16 @@ fn the_client_of_a_chain_shows_its_head_and_its_tail() {
 
 fn check_row(row: &CardRow, variables: &[Variable]) {
     let (name, part) = gallery::source_of(&row.label);
-    let names = [name.to_string(), format!("disk[{name}]")];
+    let name = name.replace(' ', "_");
+    let names = [name.clone(), format!("disk[{name}]")];
     let Some(variable) = variables
         .iter()
         .find(|variable| names.contains(&variable.name))
     else {
         return assert_eq!(row.count, 0);
     };
-    let is_empty = ["None", "[]", "{}"].contains(&variable.text.as_str());
+    let is_empty = ["None", "[]", "{}"].contains(&variable.text.as_str())
+        || name == "highest" && variable.text == "-1";
     if matches!(part, Part::All) {
         assert_eq!(row.count == 0, is_empty, "{row:?}");
     }
@@ -216,7 +218,10 @@ fn check_row(row: &CardRow, variables: &[Variable]) {
             Part::Last => &items[items.len().saturating_sub(1)..],
         };
         let in_brackets = |text: String| {
-            if text.contains(", ") && !text.contains(": ") {
+            if name == "queue" && text.matches(", ").count() == 2 {
+                // Maekawa's request shows only its process.
+                text.rsplit(", ").next().unwrap().replace(')', "")
+            } else if text.contains(", ") && !text.contains(": ") {
                 format!("({text})")
             } else {
                 text
@@ -246,7 +251,12 @@ fn cards_agree_with_bands_and_variables_in_random_runs() {
                 let is_primary = example.id == "pbft" && process.name == "replica1";
                 let title = if is_primary { "primary, " } else { "" };
                 let state = state.map(|state| state.strip_prefix(title).unwrap());
-                assert_eq!(state, process.band.map(|band| band.word));
+                match process.band.map(|band| band.word) {
+                    Some(word) if word.contains(['[', '{']) => {
+                        assert!(word.starts_with(state.unwrap()), "{word}")
+                    }
+                    word => assert_eq!(state, word),
+                }
                 for row in &card.rows {
                     check_row(row, &run.variables(node));
                     row_count += usize::from(row.count > 0);
