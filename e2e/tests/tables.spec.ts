@@ -47,6 +47,7 @@ test('a table that does not fit says which rows are in view', async ({ page }) =
   await page.keyboard.press('End');
   const header = page.getByRole('region', { name: 'Accesses' }).locator('header');
   await expect(header).toHaveAttribute('data-rows', /^Rows [2-7] to 8 of 8$/);
-  await page.keyboard.press('Home');
-  await expect(header).not.toHaveAttribute('data-rows');
+  await page.evaluate(() => (location.hash = '#lab=raft-lock&scenario=repair'));
+  await expect(page.getByRole('region', { name: 'Logs' })).toBeVisible();
+  await expect(page.locator('[data-rows]')).toHaveCount(0);
 });

@@ -13,6 +13,9 @@ const CURRENT_ROWS: [&str; 2] = ["tr.current tr.ran", "tr.current"];
 const INNER_TABLE_NAMES: &str = "tr:has(tr) > th > button";
 /// An area that holds one table with all its rows, and not only those near the cursor.
 const WHOLE_TABLE: &str = ".with-rows, .counted";
+/// The attribute of a pane's header that static/panes.css shows, and the width that it needs.
+const ROWS_NOTE: &str = "data-rows";
+const ROWS_NOTE_PX: f64 = 140.0;
 /// A table of up to this many rows, such as one for each server, shrinks to show them all.
 const SHORT_TABLE_ROWS: usize = 5;
 /// Scroll positions are rounded, and rows share their borders.
@@ -49,6 +52,7 @@ pub(crate) fn use_whole_rows(area: &NodeRef, current: Option<usize>) -> Callback
     let previous_len = use_mut_ref(|| None);
     let area = area.clone();
     use_effect(move || {
+        let header = area.cast().and_then(|area| header_of(&area));
         if let Some(area) = area.cast::<HtmlElement>() {
             // Fit again when the text gets shorter too. A shrunken table would keep its size,
             // although it could grow again.
@@ -63,6 +67,8 @@ pub(crate) fn use_whole_rows(area: &NodeRef, current: Option<usize>) -> Callback
             }
             hide_cut_rows(&area);
         }
+        // The header outlives the table when the pane changes its view.
+        move || header.iter().for_each(remove_rows_note)
     });
     Callback::from(|e: Event| hide_cut_rows(&e.target_unchecked_into()))
 }
@@ -161,23 +167,36 @@ fn hide_cut_rows(area: &Element) {
     state_shown_rows(area, &shown);
 }
 
+fn header_of(area: &Element) -> Option<Element> {
+    let previous = area.previous_element_sibling();
+    previous.filter(|element| element.tag_name() == "HEADER")
+}
+
+fn remove_rows_note(header: &Element) {
+    let _ = header.remove_attribute(ROWS_NOTE);
+}
+
 /// Says in a pane's header which rows are in view, since a screenshot has no scroll bar.
 fn state_shown_rows(area: &Element, shown: &[bool]) {
-    let header = area.previous_element_sibling();
-    let Some(header) = header.filter(|element| element.tag_name() == "HEADER") else {
+    let Some(header) = header_of(area) else {
         return;
     };
-    let has_all_rows = area.matches(WHOLE_TABLE).unwrap_or(false);
-    // A hint beside the title leaves no room.
-    let has_room = bounds_of(&header, ":scope > small").is_none();
-
+    remove_rows_note(&header);
+    let is_cut = shown.contains(&false) && area.matches(WHOLE_TABLE).unwrap_or(false);
     let first = shown.iter().position(|is_shown| *is_shown);
     let last = shown.iter().rposition(|is_shown| *is_shown);
-    let _ = match first.zip(last) {
-        Some((first, last)) if has_all_rows && has_room && shown.contains(&false) => {
-            let note = format!("Rows {} to {} of {}", first + 1, last + 1, shown.len());
-            header.set_attribute("data-rows", &note)
-        }
-        _ => header.remove_attribute("data-rows"),
-    };
+    if let Some((first, last)) = first.zip(last)
+        && is_cut
+        && spare_width(&header) >= ROWS_NOTE_PX
+    {
+        let note = format!("Rows {} to {} of {}", first + 1, last + 1, shown.len());
+        let _ = header.set_attribute(ROWS_NOTE, &note);
+    }
+}
+
+/// The width that a header's title, hint and buttons leave free.
+fn spare_width(header: &Element) -> f64 {
+    let children = elements_with_bounds(header, ":scope > *");
+    let taken: f64 = children.iter().map(|(bounds, _)| bounds.width()).sum();
+    (header.get_bounding_client_rect().width() - taken) / magnification_of(header)
 }
