@@ -233,7 +233,8 @@ impl Matrix {
             (false, true) => 4.0,
             (false, false) => 6.0,
         };
-        let (top, cell_px) = (2.0, first.h - gap);
+        let top = 2.0;
+        let cell_px = first.h - gap;
         let middle = top + cell_px / 2.0;
 
         let mut drawing = Drawing::new(0.0, first.h);
