@@ -30,6 +30,12 @@ test('Python survives a reload right after a keystroke, and leaving unsaved work
   await open(page);
   await code(page).click();
   await page.keyboard.press('Control+Home');
+  // When the page is busy, Yew leaves further messages to a timer, which the reload cancels.
+  await page.evaluate(() => {
+    let now = Date.now();
+    Date.now = () => (now += 100);
+    Object.assign(window, { setTimeout: () => 0 });
+  });
   await page.keyboard.type('# mine ');
   await page.reload();
   await ready(page);

@@ -66,13 +66,17 @@ export function createEditor(parent, text, stub, onType, onEdit, onLine, onGoTo)
   let known = text;
   // The text that the page has saved. It may not have run it yet.
   let saved = text;
+  // Whether the user has typed since the page last replaced the text.
+  let hasTyped = false;
   let timer;
   // The first and last line that are waiting to be scrolled to.
   let wanted;
 
   function save() {
     const now = view.state.doc.toString();
-    if (now !== saved) onType((saved = now));
+    if (now === saved) return;
+    hasTyped = true;
+    onType((saved = now));
   }
 
   function flush() {
@@ -150,6 +154,7 @@ export function createEditor(parent, text, stub, onType, onEdit, onLine, onGoTo)
 
   return {
     text: () => view.state.doc.toString(),
+    typedText: () => (hasTyped ? saved : undefined),
     cursorLine: () => cursorLine().number,
     show(text) {
       if (text === known) return;
@@ -158,6 +163,7 @@ export function createEditor(parent, text, stub, onType, onEdit, onLine, onGoTo)
       while (from < old.length && old[from] === text[from]) from++;
       view.dispatch({ changes: { from, to: old.length, insert: text.slice(from) } });
       saved = known = view.state.doc.toString();
+      hasTyped = false;
       reveal(view.state.doc.lineAt(from).number);
     },
     goTo(number) {

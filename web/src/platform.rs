@@ -29,7 +29,7 @@ pub(crate) use download::{
     copy_html, copy_png, copy_to_clipboard, download_bytes, download_pdf, download_png,
     download_slides, download_text, fetch_files, has_glyph,
 };
-pub(crate) use editor::Editor;
+pub(crate) use editor::{Editor, typed_program};
 pub(crate) use files::{
     Decode, file_name_and_size, read_and_decode, read_chunk, read_texts, register_file,
     release_file,

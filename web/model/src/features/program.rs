@@ -5,7 +5,9 @@ mod handlers;
 pub mod recording;
 pub mod thumbnail;
 
-pub use handlers::{ProgramState, RejectedEdit, TestRun, current_rejected_edit, shows_editor};
+pub use handlers::{
+    ProgramState, RejectedEdit, TestRun, current_rejected_edit, keep_typed_text, shows_editor,
+};
 pub(crate) use handlers::{
     apply_program_source, before_opening, handle, has_hidden_tests, on_tests_message,
     restore_editor, set_code_choice, show_interrupted_link_program,

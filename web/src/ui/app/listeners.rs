@@ -7,7 +7,7 @@ use crate::ui::open_files::install_paste_listener;
 use crate::ui::screen::hide_cut_lines_after_scrolling;
 use gloo_timers::callback::Interval;
 use lightcone_model::features::export::printable_figure_html;
-use lightcone_model::features::program::ProgramCommand;
+use lightcone_model::features::program::{ProgramCommand, keep_typed_text};
 use lightcone_model::page::command::Command;
 use lightcone_model::page::{KeyPress, Message, Page};
 use lightcone_trace::RecordId;
@@ -85,7 +85,7 @@ fn install_leave_listeners(link: &Scope<App>) {
     let asking = link.clone();
     platform::add_window_listener("beforeunload", move |e: Event| {
         if let Some(app) = asking.get_component() {
-            app.page.save_open_run(typed_script());
+            save_at_once(&app.page);
             if app.page.work.has_unsaved_work() {
                 e.prevent_default();
             }
@@ -94,10 +94,18 @@ fn install_leave_listeners(link: &Scope<App>) {
     let link = link.clone();
     platform::add_window_listener("pagehide", move |_: Event| {
         if let Some(app) = link.get_component() {
-            app.page.save_open_run(typed_script());
+            save_at_once(&app.page);
         }
         link.send_message(Message::Leaving);
     });
+}
+
+/// Takes the texts from the editors, because the messages of their last keystrokes may be waiting.
+fn save_at_once(page: &Page) {
+    page.save_open_run(typed_script());
+    if let Some(text) = platform::typed_program() {
+        keep_typed_text(page, text);
+    }
 }
 
 /// The Script panel's text, while the user is typing there.

@@ -21,6 +21,7 @@ use lightcone_protocol::{Interruption, InterruptionKind, Lab};
 use lightcone_python_rpc::StopReason;
 use lightcone_spec::ProgramError;
 use lightcone_split::split_point;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 /// The text in this tab's editor until it has loaded. The URL has the last version that did.
@@ -43,9 +44,9 @@ pub struct RejectedEdit {
 pub struct ProgramState {
     rejected_edit: Option<Rc<RejectedEdit>>,
     /// The editor's text, if it has not been run yet.
-    typed: Option<String>,
+    typed: RefCell<Option<String>>,
     /// The editor's text as it was last saved.
-    saved: Option<Version>,
+    saved: Cell<Option<Version>>,
     /// Whether the user has opened or closed the editor for this program.
     code_choice: Option<bool>,
     /// The user's own programs, while the gallery is open.
@@ -217,21 +218,23 @@ fn open_program(page: &mut Page, text: String) {
 }
 
 /// Saves the editor's text as work, and for a reload.
-fn keep_typed_text(page: &mut Page, text: String) {
+///
+/// A closing tab calls this directly, since it may handle no further message.
+#[split_point("tools")]
+pub fn keep_typed_text(page: &Page, text: String) {
     let Some(program) = page.store.read().document.program() else {
         return;
     };
-    let typed = page.program.typed.take();
+    let ProgramState { typed, saved, .. } = &page.program;
     if examples::ALL.iter().all(|example| example.source != text) {
+        let typed = typed.borrow();
         let shown = current_rejected_edit(page).map_or(program.source, |rejected| &rejected.text);
         let before = typed.as_deref().unwrap_or(shown);
-        let saved = page
-            .work
-            .save_text_edit(Item::program(&text), before, page.program.saved);
-        page.program.saved = Some(saved);
+        let item = Item::program(&text);
+        saved.set(Some(page.work.save_text_edit(item, before, saved.get())));
     }
     keep_for_reload(page, (text != program.source).then_some(&text));
-    page.program.typed = Some(text);
+    typed.replace(Some(text));
 }
 
 fn keep_for_reload(page: &Page, text: Option<&str>) {
@@ -246,7 +249,7 @@ fn edit_program(page: &mut Page, text: String) {
         return;
     }
     page.url.awaits_program = false;
-    if page.program.typed.as_ref() != Some(&text) {
+    if page.program.typed.borrow().as_ref() != Some(&text) {
         keep_typed_text(page, text.clone());
     }
     apply_program_source(page, text);
@@ -290,7 +293,7 @@ pub(crate) fn apply_program_source(page: &mut Page, text: String) {
 
 fn set_rejected_edit(page: &mut Page, rejected: Option<RejectedEdit>) {
     keep_for_reload(page, rejected.as_ref().map(|rejected| &*rejected.text));
-    page.program.typed = None;
+    page.program.typed.take();
     page.program.rejected_edit = rejected.map(Rc::new);
 }
 
