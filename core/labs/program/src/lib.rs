@@ -33,6 +33,7 @@ use lightcone_split::split_point;
 pub use load::PYTHON;
 pub use load::tests_file::error_in_tests;
 pub use presentation::cards::gallery::main_variables;
+pub use presentation::cards::is_variable_named;
 pub use presentation::panels::variable_rank;
 use protocol::setup;
 pub use spec::{NO_ERRORS, VARIABLES_VIEW};

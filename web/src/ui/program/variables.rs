@@ -4,7 +4,7 @@ use crate::ui::controls::{ControlProps, bounds_of, send, table_head, use_size, u
 use lightcone_base::format::{format_amount, with_thousands};
 use lightcone_base::json::quote;
 use lightcone_engine::Run;
-use lightcone_labs::program::{main_variables, variable_rank};
+use lightcone_labs::program::{is_variable_named, main_variables, variable_rank};
 use lightcone_model::Model;
 use lightcone_model::page::command::Command;
 use lightcone_model::session::descriptions::event_description;
@@ -265,12 +265,7 @@ fn keep_main_rows(rows: &mut Vec<&str>, source: &str, debugged: Option<&ProcessV
     };
     let is_changed =
         |name| debugged.is_some_and(|process| Cell::new(0, process, name).is_changed());
-    rows.retain(|&name| {
-        let key = name
-            .strip_prefix("disk[")
-            .and_then(|rest| rest.strip_suffix(']'));
-        main.contains(&key.unwrap_or(name).trim_matches('\'')) || is_changed(name)
-    });
+    rows.retain(|&row| main.iter().any(|name| is_variable_named(row, name)) || is_changed(row));
 }
 
 fn render_table(

@@ -55,7 +55,8 @@ struct Variable {
 /// The variables of a role.
 struct Choice<'a> {
     names: Vec<&'a str>,
-    is_from_gallery: bool,
+    /// The id of the gallery's program that has chosen them.
+    example: Option<&'static str>,
 }
 
 pub(super) fn cards(
@@ -70,7 +71,7 @@ pub(super) fn cards(
         let empty = Card::new(width_em, choice.names.len() as u8);
         for process in &processes[cards.len()..][..group.len()] {
             let mut card = with_band(empty.clone(), prefix, process);
-            if choice.is_from_gallery {
+            if choice.example.is_some() {
                 gallery::mark_primary(
                     &mut card,
                     &lab.source.text,
@@ -105,17 +106,17 @@ fn arrangement(processes: &[Process]) -> Arrangement {
 
 fn choice<'a>(lab: &ProgramLab, process: &'a Process) -> Choice<'a> {
     if !process.card.is_chosen
-        && let Some(names) = gallery::variables(&lab.source.text, &process.role)
+        && let Some((example, names)) = gallery::variables(&lab.source.text, &process.role)
     {
         return Choice {
             names: names.to_vec(),
-            is_from_gallery: true,
+            example: Some(example),
         };
     }
     let names = process.card.names.iter().take(ROWS_MAX.into());
     Choice {
         names: names.map(String::as_str).collect(),
-        is_from_gallery: false,
+        example: None,
     }
 }
 
@@ -197,20 +198,13 @@ fn with_variables(
     };
 
     for &label in &choice.names {
-        let (name, part) = if choice.is_from_gallery {
+        let (name, part) = if choice.example.is_some() {
             gallery::source_of(label)
         } else {
             (label, Part::All)
         };
-        let spellings = [
-            name.to_string(),
-            format!("disk[{name}]"),
-            format!("disk['{name}']"),
-        ];
-        let mut row = match variables
-            .iter()
-            .find(|variable| spellings.contains(&variable.name))
-        {
+        let is_named = |variable: &&Variable| is_variable_named(&variable.name, name);
+        let mut row = match variables.iter().find(is_named) {
             Some(variable) => row(ctx, choice, label, variable, part),
             None => CardRow::values(label, Vec::new()),
         };
@@ -219,6 +213,14 @@ fn with_variables(
     }
     card.summary = summary(&card.rows[0]);
     card
+}
+
+/// Whether a variable, such as `log` or `disk['log']`, has this name or this key on disk.
+pub fn is_variable_named(variable: &str, name: &str) -> bool {
+    let key = variable
+        .strip_prefix("disk[")
+        .and_then(|rest| rest.strip_suffix(']'));
+    variable == name || key.is_some_and(|key| key.trim_matches('\'') == name)
 }
 
 /// A text needs no quotes on a card, unless it could be taken for another value.
@@ -252,10 +254,9 @@ fn row(
 ) -> CardRow {
     let shown = |text: &str| with_display_name(ctx, plain(text));
     let item = |text: &String| {
-        let text = if choice.is_from_gallery {
-            gallery::item_text(name, text)
-        } else {
-            text.clone()
+        let text = match choice.example {
+            Some(example) => gallery::item_text(example, name, text),
+            None => text.clone(),
         };
         // Without brackets, the parts of a tuple would read as items of the list.
         let mut text = shown(&text);
@@ -264,6 +265,8 @@ fn row(
         }
         CardItem::new(&text, ItemStyle::Soft, Hue::Black)
     };
+    let is_placeholder = |example| gallery::is_unset(example, name, &variable.text);
+    let is_unset = variable.text == "None" || choice.example.is_some_and(is_placeholder);
     match (&variable.start, &variable.items) {
         (Some((count, _)), Some(latest)) if LOG_NAMES.contains(&name) => {
             CardRow::log(name, *count, latest.iter().rev().map(item))
@@ -281,10 +284,7 @@ fn row(
                 CardRow::values(name, Vec::from_iter(last.map(item)))
             }
         },
-        (None, _) if choice.is_from_gallery && gallery::is_unset(name, &variable.text) => {
-            CardRow::values(name, Vec::new())
-        }
-        (None, _) if variable.text == "None" => CardRow::values(name, Vec::new()),
+        (None, _) if is_unset => CardRow::values(name, Vec::new()),
         (None, _) => CardRow::values(name, vec![CardItem::text(&shown(&variable.text))]),
     }
 }

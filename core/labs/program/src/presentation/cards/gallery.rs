@@ -83,8 +83,12 @@ pub(crate) fn source_of(label: &str) -> (&str, Part) {
     }
 }
 
-/// The variables of a role, if the program is from the gallery or is a copy that has them all.
-pub(crate) fn variables(source: &str, role: &str) -> Option<&'static [&'static str]> {
+/// A program's id and the variables of a role, if the program is from the gallery or is a copy that
+/// has them all.
+pub(crate) fn variables(
+    source: &str,
+    role: &str,
+) -> Option<(&'static str, &'static [&'static str])> {
     let id = example_with_title(source)?.id;
     let mut rows = VARIABLES.iter().filter(|(program, ..)| *program == id);
     let is_used = |label: &&str| {
@@ -95,7 +99,7 @@ pub(crate) fn variables(source: &str, role: &str) -> Option<&'static [&'static s
         return None;
     }
     let (.., names) = rows.find(|(_, listed, _)| [role, ANY_ROLE].contains(listed))?;
-    Some(names)
+    Some((id, names))
 }
 
 /// The variables that show the idea of a program from the gallery, which is not in its clients.
@@ -112,20 +116,24 @@ pub fn main_variables(source: &str) -> Option<Vec<&'static str>> {
 }
 
 /// Whether a value only stands for "none yet".
-pub(super) fn is_unset(variable: &str, value: &str) -> bool {
-    (variable, value) == ("highest", "-1")
+pub(super) fn is_unset(example: &str, variable: &str, value: &str) -> bool {
+    (example, variable, value) == ("commit-wait", "highest", "-1")
 }
 
 /// Leaves out the part of an item, such as `P3: 330`, that would only distract.
-pub(super) fn item_text(variable: &str, entry: &str) -> String {
-    match (variable, entry.split_once(": ")) {
-        ("answers" | "suspects", Some((process, _))) => process.into(),
-        // Maekawa's requests are a number, the length of a name for sorting, and that name.
-        ("queue", None) if let [_, _, name] = Vec::from_iter(entry.split(", "))[..] => {
+pub(super) fn item_text(example: &str, variable: &str, entry: &str) -> String {
+    match ((example, variable), entry.split_once(": ")) {
+        (("quorums", "answers") | ("failure-detector", "suspects"), Some((process, _))) => {
+            process.into()
+        }
+        // A request is a number, the length of a name for sorting, and that name.
+        (("maekawa", "queue"), None)
+            if let [_, _, name] = Vec::from_iter(entry.split(", "))[..] =>
+        {
             name.trim_matches([')', ']', '\'']).into()
         }
-        ("orders", Some((_, order))) => order.into(),
-        ("channels", Some((process, payments))) if payments != "[]" => {
+        (("byzantine-generals", "orders"), Some((_, order))) => order.into(),
+        (("chandy-lamport", "channels"), Some((process, payments))) if payments != "[]" => {
             // Each payment is an id and an amount.
             let amounts = payments
                 .split(')')
