@@ -155,13 +155,26 @@ pub(crate) fn describe_note(
 
 /// What blocks a process's next delivery, if anything.
 pub(crate) fn describe_blocker(ctx: &Ctx, durable: &Durable) -> Option<String> {
+    describe_blocker_with(durable, |id, number| {
+        format!("{}, which is number {number}", multicast_name(ctx, id))
+    })
+}
+
+/// The same without the id of a missing message, which the diagram does not show.
+pub(crate) fn describe_blocker_by_number(durable: &Durable) -> Option<String> {
+    describe_blocker_with(durable, |_, number| {
+        format!("the message with number {number}")
+    })
+}
+
+fn describe_blocker_with(
+    durable: &Durable,
+    name_missing: impl Fn(ItemId, u32) -> String,
+) -> Option<String> {
     let next = durable.delivered_count + 1;
     match durable.orders.get(&next) {
         Some(order) if durable.queue.contains_key(&order.queue_key()) => None,
-        Some(order) => Some(format!(
-            "{}, which is number {next}",
-            multicast_name(ctx, order.id())
-        )),
+        Some(order) => Some(name_missing(order.id(), next)),
         None => (!durable.queue.is_empty()).then(|| format!("number {next} from the sequencer")),
     }
 }

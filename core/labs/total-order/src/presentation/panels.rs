@@ -210,15 +210,7 @@ fn queue_row(
         Chip::new(text, ChipStyle::Soft, Hue::Amber).with_question(Topic::Held.about(me, 0))
     };
     if ctx.setup.sequencer {
-        // The process knows a missing message only by an id, which the diagram does not show.
-        let next = durable.delivered_count + 1;
-        let blocker = describe_blocker(ctx, durable).map(|blocker| {
-            if durable.orders.contains_key(&next) {
-                format!("the message with number {next}")
-            } else {
-                blocker
-            }
-        });
+        let blocker = labels::describe_blocker_by_number(durable);
         cells.push(blocker.map_or_else(dash, |blocker| vec![awaited(blocker)]));
     } else if let Some(BlockedHead {
         awaited: missing, ..
