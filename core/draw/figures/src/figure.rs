@@ -145,7 +145,8 @@ impl ViewFigure {
             ..source
         };
         let (mut body, description) = self.draw_single(at_step, &|view| {
-            view.show_step(at_step, story, step.event.id)
+            view.show_step(at_step, story, step.event.id);
+            view.mark_changes_since(at_step, step.event.id);
         });
         let sentence = draw_sentence(number, &step.event.step.says, Font::PLAIN, body.width);
         body.append(sentence, 6.0);

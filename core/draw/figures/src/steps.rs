@@ -113,10 +113,10 @@ pub(crate) fn views_at(
         };
         let mut view = at_end.view(id).reworded(&words);
         view.show_step(at_end, story, step.start);
-        note = views
-            .last()
-            .and_then(|previous| view.follow(previous))
-            .unwrap_or(note);
+        match views.last() {
+            Some(previous) => note = view.follow(previous).unwrap_or(note),
+            None => view.mark_changes_since(at_end, step.start),
+        }
         views.push(view);
     }
     (views, note)

@@ -376,6 +376,12 @@ impl View {
     pub(crate) fn show_step(&mut self, source: ViewSource<'_>, story: &Story, first: RecordId) {
         if let Content::System(system) = &mut self.content {
             system.show_step(source, story, first);
+        }
+    }
+
+    /// For a step's view that does not [follow](View::follow) another. This replays the run.
+    pub(crate) fn mark_changes_since(&mut self, source: ViewSource<'_>, first: RecordId) {
+        if let Content::System(system) = &mut self.content {
             system.mark_changes_since(source, first);
         }
     }
