@@ -141,7 +141,7 @@ impl Content<'_> {
             self.trace.record(drawn.arrow.end).kind == RecordKind::Receive
                 && partition.is_some_and(|partition| self.separates(partition, drawn.arrow))
         };
-        let mut remarks = vec!["Boxed lanes are cut off.".into()];
+        let mut remarks = vec!["A box marks a partition.".into()];
         // On screen, a remark that comes and goes would move the lanes.
         if self.view.footer && self.arrows.iter().any(outlasts_partition) {
             remarks.push("A message gets across if the partition heals before it arrives.".into());

@@ -292,7 +292,7 @@ impl StepWriter<'_> {
                 self.describe_partition(&FaultState::sides_of(groups, self.run.names().len()), ""),
             ),
             Action::Heal => ("Heal", "The partition heals.".into()),
-            Action::Settle => ("Repair", "All faults end.".into()),
+            Action::Settle => ("Settle", "From now on, the run has no faults.".into()),
             Action::Network(change) => (
                 "Network",
                 format!("The network changes: {}.", describe_settings(change)),
