@@ -1,6 +1,6 @@
 //! Every listed example is fit for a screenshot on a laptop.
 
-use crate::browser::Browser;
+use crate::browser::{Browser, Device};
 use crate::tab::Tab;
 use expect_test::expect_file;
 use lightcone_core::labs::LABS;
@@ -10,6 +10,8 @@ use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{Defects, svg};
 use lightcone_test_support::LAPTOP_DIAGRAM_SIZES;
 
+/// The size of the diagram in a window of 390×844.
+const PHONE_DIAGRAM_SIZE: (f64, f64) = (382.0, 300.0);
 /// The size of the rows' scrolling area in a window of 1366×650, above a legend of two lines.
 const LAPTOP_ROWS_SIZE: (f32, f32) = (634.0, 400.0);
 
@@ -22,13 +24,17 @@ fn listed() -> impl Iterator<Item = (&'static LabSpec, &'static BuiltinScenario)
 }
 
 fn at_end(spec: &LabSpec, id: &str, size: (f32, f32)) -> Tab {
-    let browser = Browser::default();
-    {
-        let mut device = browser.device.borrow_mut();
-        (device.window_width, device.window_height) = (1366.0, 650.0);
-        device.canvas_size = (size.0.into(), size.1.into());
-    }
-    let mut tab = Tab::open_in(browser, &format!("#lab={}&scenario={id}", spec.id));
+    let laptop = Device {
+        window_width: 1366.0,
+        window_height: 650.0,
+        canvas_size: (size.0.into(), size.1.into()),
+        ..Device::DESKTOP
+    };
+    at_end_on(laptop, spec.id, id)
+}
+
+fn at_end_on(device: Device, lab: &str, id: &str) -> Tab {
+    let mut tab = Tab::open_in(Browser::on(device), &format!("#lab={lab}&scenario={id}"));
     tab.go_to_end();
     tab.next_frame(16.0);
     tab.wait_ms(1000.0);
@@ -120,4 +126,18 @@ fn the_pictures_of_the_introductions_are_current() {
         let picture = svg::write_plain(&laptop.scene(), Theme::Light, spec.title);
         expect_file![format!("../golden/{}.svg", spec.id)].assert_eq(&picture);
     }
+}
+
+/// The manual shows this run on a phone.
+#[test]
+fn the_pictures_on_a_phone_are_current() {
+    let phone = Device {
+        canvas_size: PHONE_DIAGRAM_SIZE,
+        ..Device::PHONE
+    };
+    let tab = at_end_on(phone, "total-order", "intro");
+    assert_eq!(Defects::of(&tab.scene(), &[]).total(), 0);
+
+    let picture = svg::write_plain(&tab.scene(), Theme::Light, "Totally ordered multicast");
+    expect_file!["../golden/total-order-phone.svg"].assert_eq(&picture);
 }

@@ -35,16 +35,16 @@ impl Spacing {
             return best;
         }
 
+        // Curves are worth a picture without defects. If some remain anyway, as they do on a phone,
+        // a curve disturbs as much as one more.
         let judge = |scene: &Scene| {
-            (
-                Defects::of(scene, &[]).total(),
-                scene.curved_arrows().count(),
-            )
+            let defects = Defects::of(scene, &[]).total();
+            (defects > 0, defects + scene.curved_arrows().count())
         };
         let mut scene = lay_out(&best);
         let mut least = judge(&scene);
         for _ in 0..ROUNDS_MAX {
-            if least == (0, 0) || !self.make_room(&scene) {
+            if least == (false, 0) || !self.make_room(&scene) {
                 break;
             }
             let scale = self.fit(length);
@@ -53,7 +53,8 @@ impl Spacing {
             }
             scene = lay_out(&scale);
             let result = judge(&scene);
-            if result < least {
+            // Of two equal pictures, the later one has more room for its words.
+            if result <= least {
                 (best, least) = (scale, result);
             }
         }
