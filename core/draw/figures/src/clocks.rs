@@ -206,7 +206,8 @@ impl ViewSource<'_> {
         ChipRow::new(cells.collect())
     }
 
-    pub(crate) fn clock_panel(&self) -> Panel {
+    /// The table of clocks, and the number of earlier events that it leaves out.
+    pub(crate) fn clock_panel(&self) -> (Panel, usize) {
         let all_columns = &["Event", "What happens", "Before", "After", "Lamport"];
         let column_count = if self.clocks == ClockLabels::Both {
             5
@@ -216,7 +217,7 @@ impl ViewSource<'_> {
         let columns = &all_columns[..column_count];
 
         let events = Vec::from_iter((0..self.run.position()).filter(|id| self.has_clock_row(*id)));
-        let omitted = events.len().saturating_sub(EVENTS_MAX);
+        let omitted = events.len().saturating_sub(EVENTS_MAX.min(self.listed_max));
         let rows = events[omitted..]
             .iter()
             .map(|&id| self.clock_row(id, column_count));
@@ -232,13 +233,9 @@ impl ViewSource<'_> {
                 .clock_title(self.listed_clocks())
                 .unwrap_or_default()
         );
-        Panel::chips(
-            &ViewId::ClockTable.title(),
-            &description,
-            columns,
-            rows.collect(),
-            conclusion,
-        )
+        let title = ViewId::ClockTable.title();
+        let panel = Panel::chips(&title, &description, columns, rows.collect(), conclusion);
+        (panel, omitted)
     }
 
     pub(crate) fn relation_panel(&self) -> Panel {

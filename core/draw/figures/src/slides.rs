@@ -35,6 +35,9 @@ const ENLARGED_SHARE: f32 = 0.75;
 const ENLARGEMENT_MAX: f32 = 1.35;
 /// Room for the view's title.
 const VIEW_HEADING_PX: f32 = 17.0;
+/// A view has no room for more rows, or for more chips in a cell. Listing all of them would make the
+/// cost of a deck quadratic.
+const LISTED_MAX: usize = 16;
 /// Font sizes for the sentences. The largest at which all of them fit is used.
 const SENTENCE_SIZES: [f32; 6] = [22.0, 20.0, 18.0, 16.0, 14.0, 12.0];
 /// How long a sentence is shown: a fixed time, and more for each word.
@@ -118,7 +121,11 @@ impl Deck {
             let steps = stops
                 .iter()
                 .map(|stop| stop.event.unwrap_or(stop.end)..stop.end);
-            let (states, _) = views_at(whole, &story, view, steps);
+            let abridged = ViewSource {
+                listed_max: LISTED_MAX,
+                ..whole
+            };
+            let (states, _) = views_at(abridged, &story, view, steps);
             draw_views(&states, &words.label(&view.title()), view_room)
         };
 

@@ -137,14 +137,14 @@ pub(crate) fn draw_sentence(number: usize, text: &str, font: Font, width: f32) -
         },
         ColourRole::Text,
     );
-    drawing.text(
-        centre,
-        &number.to_string(),
-        font.sized(font.size - 1.0)
-            .bold()
-            .centred()
-            .in_ink(ColourRole::Paper),
-    );
+    // Three digits need smaller type to stay inside the disc.
+    let size = if number < 100 {
+        font.size - 1.0
+    } else {
+        0.7 * font.size
+    };
+    let digits = font.sized(size).bold().centred().in_ink(ColourRole::Paper);
+    drawing.text(centre, &number.to_string(), digits);
     drawing.place(sentence, (indent, 0.0));
     drawing
 }

@@ -22,11 +22,15 @@ const WRAPPED_COLUMN_MIN: f32 = 72.0;
 const NARROWING_STEP_PX: f32 = 4.0;
 /// Rows farther than this from the current one are ignored, because no figure has room for them.
 const ROWS_MAX: usize = 200;
+/// An abridged cell keeps this many of its first chips, since a queue's head matters.
+const FIRST_CHIPS: usize = 2;
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Table {
     pub(crate) columns: Vec<String>,
     pub(crate) rows: Vec<ChipRow>,
+    /// The number of earlier rows that it lacks.
+    pub(crate) rows_before: usize,
 }
 
 fn chips_of(cell: &Cell) -> Vec<Chip> {
@@ -54,27 +58,28 @@ fn named_row(name: &str, cells: &[Cell]) -> ChipRow {
 }
 
 impl Table {
+    fn new(columns: Vec<String>, rows: Vec<ChipRow>) -> Table {
+        Table {
+            columns,
+            rows,
+            rows_before: 0,
+        }
+    }
+
     /// `None` if the panel is a drawing.
     pub(crate) fn from_panel(panel: &Panel) -> Option<Table> {
         let table = match panel {
-            Panel::Chips { columns, rows, .. } => Table {
-                columns: columns.clone(),
-                rows: rows.clone(),
-            },
-            Panel::Table { columns, rows, .. } => Table {
-                columns: with_name_column(columns),
-                rows: rows
+            Panel::Chips { columns, rows, .. } => Table::new(columns.clone(), rows.clone()),
+            Panel::Table { columns, rows, .. } => {
+                let rows = rows.iter().map(|(name, cells)| named_row(name, cells));
+                Table::new(with_name_column(columns), rows.collect())
+            }
+            Panel::Things { columns, rows, .. } => {
+                let rows = rows
                     .iter()
-                    .map(|(name, cells)| named_row(name, cells))
-                    .collect(),
-            },
-            Panel::Things { columns, rows, .. } => Table {
-                columns: with_name_column(columns),
-                rows: rows
-                    .iter()
-                    .map(|thing| named_row(&thing.name, &thing.cells))
-                    .collect(),
-            },
+                    .map(|thing| named_row(&thing.name, &thing.cells));
+                Table::new(with_name_column(columns), rows.collect())
+            }
             Panel::Lists { lists, .. } => Table::from_lists(lists),
             _ => return None,
         };
@@ -90,9 +95,16 @@ impl Table {
                 .map(|(_, cells)| cells.get(row).map(chips_of).unwrap_or_default());
             ChipRow::new(cells.collect())
         });
-        Table {
-            columns: lists.iter().map(|(heading, _)| heading.clone()).collect(),
-            rows: rows.collect(),
+        let headings = lists.iter().map(|(heading, _)| heading.clone());
+        Table::new(headings.collect(), rows.collect())
+    }
+
+    /// Replaces the middle of each cell with more than `chips_max` chips by an ellipsis.
+    pub(crate) fn abridge_cells(&mut self, chips_max: usize) {
+        let cells = self.rows.iter_mut().flat_map(|row| &mut row.cells);
+        for chips in cells.filter(|chips| chips.len() > chips_max) {
+            let end = FIRST_CHIPS + 1 + chips.len() - chips_max;
+            chips.splice(FIRST_CHIPS..end, [Chip::muted("…")]);
         }
     }
 
@@ -142,10 +154,13 @@ impl Table {
             areas.push(append_row(&mut table, &drawings[i], nearby[i].is_current));
         }
 
-        if shown.len() < self.rows.len() {
-            let first = skipped + shown.start + 1;
-            let last = skipped + shown.end;
-            let note = format!("Rows {first} to {last} of {}", self.rows.len());
+        let count = self.rows_before + self.rows.len();
+        if shown.len() < count {
+            let first = self.rows_before + skipped + shown.start + 1;
+            let note = match shown.len() {
+                1 => format!("Row {first} of {count}"),
+                rows => format!("Rows {first} to {} of {count}", first + rows - 1),
+            };
             table.append_paragraph(&note, Font::MUTED);
         }
         (table, areas)

@@ -44,6 +44,8 @@ pub struct ViewSource<'a> {
     pub phrase_log: Option<&'a PhraseLog>,
     /// Where the user has put each card of the System view, in shares of the picture's size.
     pub card_positions: &'a [Option<Point>],
+    /// The most events in the table of clocks, and the most chips in a table's cell.
+    pub(crate) listed_max: usize,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -97,6 +99,7 @@ impl<'a> ViewSource<'a> {
             playback_us: None,
             phrase_log: None,
             card_positions: &[],
+            listed_max: usize::MAX,
         }
     }
 
@@ -222,7 +225,14 @@ impl<'a> ViewSource<'a> {
     pub fn view(&self, id: &ViewId) -> View {
         let run = self.run;
         let frame = self.run.frame();
-        let of_panel = |panel: Panel| View::of_panel(run, &frame, &panel);
+        let of_panel = |panel: Panel, rows_before: usize| {
+            let mut view = View::of_panel(run, &frame, &panel);
+            if let Content::Table(table) = &mut view.content {
+                table.rows_before = rows_before;
+                table.abridge_cells(self.listed_max);
+            }
+            view
+        };
         let nothing = || Content::Empty("Nothing yet.".into());
         let content = match id {
             ViewId::System => {
@@ -230,14 +240,17 @@ impl<'a> ViewSource<'a> {
                 RecentCards::default().mark_changes(*self, &mut system, false);
                 Content::System(Box::new(system))
             }
-            ViewId::Relation => return of_panel(self.relation_panel()),
-            ViewId::ClockTable => return of_panel(self.clock_panel()),
+            ViewId::Relation => return of_panel(self.relation_panel(), 0),
+            ViewId::ClockTable => {
+                let (panel, omitted) = self.clock_panel();
+                return of_panel(panel, omitted);
+            }
             ViewId::Charts => Content::Charts(self.charts()),
             ViewId::Chart(heading) => Some(self.charts().only(heading))
                 .filter(|chart| chart.titles().count() > 0)
                 .map_or_else(nothing, Content::Charts),
             ViewId::Own(_) => match self.own_panel(id) {
-                Some(panel) => return of_panel(panel),
+                Some(panel) => return of_panel(panel, 0),
                 None => nothing(),
             },
         };

@@ -246,7 +246,7 @@ fn each_slide_of_a_long_deck_draws_its_own_step() {
         crate::sentences::run_script(&format!("lab vector-clocks\n{}", String::from_iter(lines)));
     let index = DiagramIndex::of(&run);
     let detail = Some(DetailLevel::Automatic);
-    let view = ViewId::own(run.scenario().lab, "Clock table");
+    let view = ViewId::ClockTable;
     let slides = lay_out_slides(ViewSource::of(&run, &index), &view, detail).unwrap();
     assert_eq!(slides.len(), 60);
     for (page, slide) in slides.iter().enumerate() {
@@ -254,6 +254,24 @@ fn each_slide_of_a_long_deck_draws_its_own_step() {
         let draws = |message: usize| words.contains(&&*format!("m{message}"));
         assert!(draws(page) && !draws(page + 1), "{page}: {words:?}");
         assert!(page < 20 || !draws(page - 20), "{page}: {words:?}");
+    }
+    assert!(words(&slides[59].scene.items).contains(&"Rows 115 to 120 of 120"));
+}
+
+#[test]
+fn a_slide_abridges_long_lists_and_keeps_every_process() {
+    let lines = (0..40).map(|i| format!("P{} multicast m{i}\n> Step {i}.\n", i % 3 + 1));
+    let script = format!("lab total-order\n{}", String::from_iter(lines));
+    let run = crate::sentences::run_script(&script);
+    let index = DiagramIndex::of(&run);
+    let view = ViewId::own(run.scenario().lab, "Deliveries");
+    let slides = lay_out_slides(ViewSource::of(&run, &index), &view, None).unwrap();
+
+    let words = words(&slides[39].scene.items).join(" ");
+    let latest = Vec::from_iter((27..40).map(|i| format!("m{i}"))).join(" ");
+    for process in ["P1", "P2", "P3"] {
+        let row = format!("{process} m0 m1 … {latest} ");
+        assert!(words.contains(&row), "{words}");
     }
 }
 
