@@ -2,6 +2,7 @@
 
 use crate::drawing::{Drawing, Font};
 use lightcone_diagram::scene::{Rect, Scene};
+use lightcone_diagram::theme::ColourRole;
 
 const MARGIN: f32 = 6.0;
 const NAME_FONT: Font = Font::NAME.sized(16.0);
@@ -38,6 +39,18 @@ pub fn combine(figures: &[(String, Scene)], order: Order) -> Scene {
             x: clip.x + x,
             ..clip
         }));
+    }
+    // Without a rule, the numbers at the edge of one figure would seem to belong to the next.
+    if order == Order::SideBySide {
+        for index in 1..figures.len() {
+            let x = index as f32 * widest.width;
+            page.line(
+                (x, MARGIN),
+                (x, page.height - MARGIN),
+                1.0,
+                ColourRole::Lane,
+            );
+        }
     }
     // The events and arrows that the shapes belonged to are those of different runs.
     for item in &mut page.items {

@@ -2,12 +2,12 @@
 
 use crate::helpers::assert_contains;
 use crate::tab::Tab;
-use lightcone_diagram::scene::Scene;
+use lightcone_diagram::scene::{Scene, Shape};
 use lightcone_export::ExportFormat;
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::features::branches::compare_tables::TableComparison;
 use lightcone_model::features::export::{
-    Destination, ExportCommand, ExportOptions, exportable_views,
+    ComparisonFigure, Destination, ExportCommand, ExportOptions, exportable_views,
 };
 use lightcone_model::features::guide::GuideCommand;
 use lightcone_model::session::{CompareTarget, LiveCommand};
@@ -91,4 +91,24 @@ fn the_legend_has_the_states_of_both_runs() {
     tab.go_to_end();
     let symbols = tab.page.canvases.footer().symbols;
     assert!(symbols.iter().any(|(_, meaning)| *meaning == "Owned"));
+}
+
+#[test]
+fn two_tall_figures_stand_side_by_side_with_a_rule_between_them() {
+    let tab = mesi_beside_msi();
+    let figure = ComparisonFigure::new(&tab.session(), &ExportOptions::figure(), None);
+    let scene = figure.unwrap().scene();
+    let shapes = || scene.items.iter().map(|item| &item.shape);
+
+    let names = Vec::from_iter(shapes().filter_map(|shape| match shape {
+        Shape::Text { text, at, .. } if text.starts_with("Protocol: ") => Some(*at),
+        _ => None,
+    }));
+    let middle = scene.width / 2.0;
+    assert!(names[0].0 < middle && middle < names[1].0, "{names:?}");
+    assert_eq!(names[0].1, names[1].1);
+    assert!(shapes().any(|shape| {
+        matches!(shape, Shape::Line { from, to, .. }
+            if from.0 == middle && to.0 == middle && to.1 - from.1 > 0.9 * scene.height)
+    }));
 }
