@@ -70,6 +70,8 @@ fn assert_nothing_overlaps(picture: &Picture, now_us: f64, name: &str) {
         let covered = boxes[..i].iter().position(|other| other.overlaps(rect));
         assert_eq!(covered, None, "{name}: box {i}");
     }
+    let are_pills = picture.messages.iter().map(|m| m.text().is_some());
+    assert!(are_pills.is_sorted(), "{name}: a dot may cover a pill");
 }
 
 fn assert_arrows_avoid_cards(picture: &Picture, name: &str) {

@@ -141,7 +141,9 @@ impl Painter {
         }
         picture.labels = Rc::new(labels.drawing.zoomed(em));
 
-        for (flight, track) in system.flights.iter().zip(&self.tracks) {
+        let messages = system.flights.iter().zip(&self.tracks);
+        let (pills, dots): (Vec<_>, Vec<_>) = messages.partition(|(_, track)| track.text.is_some());
+        for (flight, track) in dots.into_iter().chain(pills) {
             picture.messages.push(DrawnMessage {
                 flight: flight.clone(),
                 drawing: Rc::new(track.draw(flight).zoomed(em)),

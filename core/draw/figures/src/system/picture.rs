@@ -30,6 +30,7 @@ pub struct Picture {
     pub dials: Vec<Dial>,
     /// The labels of faults, and the legend.
     pub labels: Rc<Drawing>,
+    /// The dots come first, so that none is drawn over a pill's words.
     pub messages: Vec<DrawnMessage>,
 }
 
@@ -149,9 +150,7 @@ impl Picture {
         }
         drawing.place(Rc::unwrap_or_clone(self.labels), ORIGIN);
 
-        let (pills, dots): (Vec<_>, Vec<_>) =
-            self.messages.into_iter().partition(|m| m.text().is_some());
-        for message in dots.into_iter().chain(pills) {
+        for message in self.messages {
             let at = message.centre(now_us);
             drawing.place(Rc::unwrap_or_clone(message.drawing), at);
             drawing.alternative.push(message.flight.description);
