@@ -53,8 +53,9 @@ impl Spacing {
             }
             scene = lay_out(&scale);
             let result = judge(&scene);
-            // Of two equal pictures, the later one has more room for its words.
-            if result <= least {
+            // Room for a label is wasted unless it helps here. An arrow that still touches a chip
+            // has come nearer to clearing it, as it then does in a taller window.
+            if result < least || (result == least && !touched_marks(&scene).is_empty()) {
                 (best, least) = (scale, result);
             }
         }
