@@ -2,7 +2,7 @@
 import type { Download, Page } from '@playwright/test';
 import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
-import { saveExport, start, text } from '../helpers.ts';
+import { frames, saveExport, start, text } from '../helpers.ts';
 import { VIEW_MENU, button, choose, chooseLab, headerCommand, openMenu, region } from '../screen.ts';
 
 const file = (name: string, content: string) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(content) });
@@ -105,6 +105,8 @@ test('a log supports story mode and consistent cuts', async ({ page }) => {
   await choose(page, 'Tools', 'Draw a cut');
   const says = page.locator('.cut-bar');
   await expect(says).toContainText('✓ Consistent');
+  // The bar is there before the diagram has been painted with its handles.
+  await frames(page);
   // Drag anna's handle to before her first event.
   const [first, second, last] = [(await at(0))!, (await at(1))!, (await at(31))!];
   const handle = { x: (last.x + (second.x - first.x) / 2), y: first.y };
