@@ -1,7 +1,7 @@
 // The keyboard focus is never lost, and never far from its goal.
 import type { Locator, Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, clock, downloadOf, records, start, toEnd } from '../helpers.ts';
+import { atEnd, clock, downloadOf, ready, records, toEnd } from '../helpers.ts';
 import { openTool } from '../screen.ts';
 
 const focused = (page: Page) => page.evaluate(() => document.activeElement?.tagName ?? 'BODY');
@@ -37,7 +37,9 @@ test('focus survives closing a guide, a comparison or the console, and deleting 
 });
 
 test('crashing the leader and saving a PNG takes at most 30 presses of Tab', async ({ page }) => {
-  await start(page, '#lab=raft-lock&scenario=intro');
+  // In a reused page, an earlier test can decide where Tab starts.
+  await page.goto('./#lab=raft-lock&scenario=intro');
+  await ready(page);
   await toEnd(page);
   let tabs = 0;
   const hasFocus = (target: Locator) => target.evaluate((e) => e.contains(document.activeElement));
