@@ -682,7 +682,11 @@ fn shortest_delay(vm: &VirtualMachine) -> PyResult {
 fn clock_drift(process: String, vm: &VirtualMachine) -> PyResult<f64> {
     let environment = CALL_STATE.with_borrow(|current| {
         let is_rule = current.handler.is_none() && !current.names.is_empty();
-        current.environment.clone().filter(|_| is_rule)
+        if is_rule {
+            current.environment.clone()
+        } else {
+            None
+        }
     });
     let environment = environment.ok_or_else(|| only_in_rules_error("clock_drift", vm))?;
     Ok(environment.clock(node_in_rule(&process, vm)?).drift_ppb as f64 / 1e9)
