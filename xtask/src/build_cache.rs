@@ -22,10 +22,11 @@ pub(crate) const MESSAGE_FORMAT: &str = "--message-format=json-render-diagnostic
 const HASHES_FILE: &str = "hashes.txt";
 const HASH_DIGITS: usize = 16;
 /// Local stand-ins for third-party crates. RustPython depends on them, so they are cached too.
-const PATCHED_PACKAGES: [&str; 2] = ["unicode_names2@", "rustpython-common"];
+const PATCHED_PACKAGES: [&str; 3] = ["glob@", "unicode_names2@", "rustpython-common"];
 /// Cargo judges those by their files' times, which say nothing about a copy, so their sources name
 /// the cache.
-const PATCHES: [&[u8]; 2] = [
+const PATCHES: [&[u8]; 3] = [
+    include_bytes!("../../core/python/empty-environment/src/lib.rs"),
     include_bytes!("../../core/python/unicode-names/src/lib.rs"),
     refcount_patch::NEW_LINE.as_bytes(),
 ];

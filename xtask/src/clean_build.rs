@@ -1,27 +1,16 @@
-//! Builds what will be published without the user's environment. RustPython writes all environment
-//! variables of its build into the binary, including any secrets.
-//!
-//! Such a build has its own target folder, because Cargo does not rebuild RustPython when the
-//! variables change.
+//! Builds what will be published, without this machine's paths.
 
-use crate::process::{cargo, run};
+use crate::process::cargo;
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// No other build may use this folder, because cargo does not rebuild RustPython when the
-/// environment changes.
+/// These builds have their own flags. In a shared folder, they and the ordinary builds would replace
+/// each other's crates.
 pub(crate) const TARGET_FOLDER: &str = "target/clean";
-/// The variables that compilers need.
-pub(crate) const VARIABLES: &str = "PATH HOME CARGO_HOME RUSTUP_HOME RUSTUP_TOOLCHAIN TMPDIR \
-                                    SDKROOT DEVELOPER_DIR USERPROFILE SystemRoot SystemDrive TEMP \
-                                    TMP PATHEXT ProgramData ProgramFiles ProgramFiles(x86) LIB \
-                                    INCLUDE";
 
 /// A cargo command with these arguments and flags for rustc.
-pub(crate) fn clean_cargo(root: &Path, args: &[&str], flags: &[&str]) -> Result<Command, String> {
-    // Downloads may need proxies and tokens from the environment.
-    run(&mut cargo(root, &["fetch", "--quiet"]))?;
+pub(crate) fn clean_cargo(root: &Path, args: &[&str], flags: &[&str]) -> Command {
     let mut all_flags = OsString::from(
         flags
             .iter()
@@ -31,15 +20,9 @@ pub(crate) fn clean_cargo(root: &Path, args: &[&str], flags: &[&str]) -> Result<
     all_flags.push(path_flags());
     let mut build = cargo(root, args);
     build
-        .args(["--offline", "--target-dir", TARGET_FOLDER])
-        .env_clear();
-    build.envs(
-        VARIABLES
-            .split_whitespace()
-            .filter_map(|name| Some((name, std::env::var_os(name)?))),
-    );
-    build.env("CARGO_ENCODED_RUSTFLAGS", all_flags);
-    Ok(build)
+        .args(["--target-dir", TARGET_FOLDER])
+        .env("CARGO_ENCODED_RUSTFLAGS", all_flags);
+    build
 }
 
 /// Flags that keep local paths out of panic messages. Those of our crates are relative already, and

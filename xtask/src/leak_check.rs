@@ -1,5 +1,5 @@
-//! Checks that the build's environment variables are not in what is published. RustPython embeds
-//! all that it can see.
+//! Checks that the build's environment variables are not in what is published. RustPython would
+//! embed them without `core/python/empty-environment`.
 //!
 //! The alias in `.cargo/config.toml` sets the marker for every `cargo xtask` command, not only for
 //! the tests. Cargo does not rebuild RustPython when the environment changes, so the interpreter

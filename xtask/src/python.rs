@@ -4,7 +4,7 @@ mod file_name;
 mod loop_hook;
 pub(crate) mod refcount_patch;
 
-use crate::clean_build::{self, VARIABLES, clean_cargo};
+use crate::clean_build::{self, clean_cargo};
 use crate::process::{Failure, command, output};
 use crate::tools::install::Entry;
 use crate::tools::{self, WASM_TARGET};
@@ -41,7 +41,7 @@ pub(crate) fn file_name(root: &Path) -> Result<String, String> {
     file_name::file_name(root).map_err(|e| format!("cannot read the interpreter's sources: {e}"))
 }
 
-/// A cargo subcommand, such as `build`, with the interpreter's flags and a clean environment.
+/// A cargo subcommand, such as `build`, with the interpreter's flags.
 pub(crate) fn cargo_command(root: &Path, subcommand: &str) -> Result<Command, String> {
     let args = [
         subcommand,
@@ -52,7 +52,7 @@ pub(crate) fn cargo_command(root: &Path, subcommand: &str) -> Result<Command, St
         "--profile",
         PROFILE,
     ];
-    let mut command = clean_cargo(root, &args, &FLAGS)?;
+    let mut command = clean_cargo(root, &args, &FLAGS);
     command.arg(refcount_patch::prepare(root)?);
     Ok(command)
 }
@@ -71,7 +71,7 @@ pub(crate) fn build(root: &Path) -> Result<Interpreter, String> {
     let compiler = output(&mut command(root, "rustc", &["--version"])).unwrap_or_default();
     let profile = profile_settings(&files::read_text(&root.join("Cargo.toml"))?);
     let settings = format!(
-        "{name} {compiler} {profile} {FLAGS:?} {:?} {VARIABLES}",
+        "{name} {compiler} {profile} {FLAGS:?} {:?}",
         clean_build::path_flags()
     );
     let key = files::fingerprint(&[settings.as_bytes()]);

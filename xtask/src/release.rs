@@ -40,7 +40,7 @@ fn package_cli(root: &Path) -> Result<PathBuf, String> {
     } else {
         &[]
     };
-    run_command(&mut clean_cargo(root, &args, flags)?)?;
+    run_command(&mut clean_cargo(root, &args, flags))?;
 
     let program = root
         .join(clean_build::TARGET_FOLDER)

@@ -1,6 +1,8 @@
 //! Tests of the command line. They are one program, because linking one per file takes minutes.
 
 mod assignment;
+#[cfg(feature = "python")]
+mod binary;
 mod classes;
 mod common;
 mod conventions;

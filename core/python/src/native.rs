@@ -19,8 +19,7 @@ pub(crate) fn new_interpreter() -> Interpreter {
     settings.hash_seed = Some(0);
     settings.install_signal_handlers = false;
     let interpreter = Interpreter::with_init(settings, |vm| {
-        // Even without the feature `host_env`, these expose the clock and the environment variables
-        // of the build.
+        // Even without the feature `host_env`, these expose the clock and the platform of the build.
         let state = PyRc::get_mut(&mut vm.state)
             .expect("the interpreter's state is not shared during initialisation");
         state.module_defs.retain(|name, _| {
