@@ -117,7 +117,7 @@ class Program:
         self.names = [name for name, _, _ in self.members]
         self.check_names()
 
-        namespace = Namespace(self.module, code, facts["globals"], facts["attributes"])
+        self.namespace = namespace = Namespace(self.module, code, facts["globals"], facts["attributes"])
         if "random" in source and ("seed" in source or "setstate" in source):
             namespace.variables.append((_builtins.SeededRandom(), "_state"))
         self.constants, self.plain_classes = namespace.constants, namespace.plain_classes

@@ -58,6 +58,7 @@ class Namespace:
         self.constants: list[Any] = [None, True, False, ..., *helpers, *builtins, *codes]
         self.plain_classes: list[type] = []
         self.variables: list[tuple[Any, str]] = []
+        self.cell_names: dict[int, str] = {}
         self.caches: list[Any] = []
         self.has_exact_copies = True
         self.seen = {id(constant) for constant in self.constants}
@@ -102,11 +103,12 @@ class Namespace:
             self.variables.append((function, "__defaults__"))
         if is_mutable(tuple((function.__kwdefaults__ or {}).values())):
             self.variables.append((function, "__kwdefaults__"))
-        for cell in function.__closure__ or ():
+        for name, cell in zip(function.__code__.co_freevars, function.__closure__ or (), strict=True):
             if callable(cell.cell_contents):
                 self.visit(cell.cell_contents)
             else:
                 self.variables.append((cell, "cell_contents"))
+                self.cell_names[id(cell)] = name
 
     def save(self) -> list[Any] | None:
         """The values of the variables; None if there is nothing to restore."""

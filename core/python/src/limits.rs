@@ -83,6 +83,14 @@ pub(crate) fn reset_usage_for_view() {
     });
 }
 
+/// Runs work that must not count towards the limits of the current call.
+pub(crate) fn without_counting<T>(work: impl FnOnce() -> T) -> T {
+    let usage = USAGE.replace(Usage::NONE);
+    let result = work();
+    USAGE.set(usage);
+    result
+}
+
 /// The limit that was reached, even if the program caught the exception.
 pub(crate) fn exceeded_limit() -> Option<Failure> {
     let (line, message) = USAGE.get().exhausted?;

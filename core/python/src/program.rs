@@ -5,6 +5,7 @@ mod export;
 mod handlers;
 mod memory;
 mod rules;
+mod variables;
 mod views;
 
 use crate::anysystem::Adapter;
@@ -20,6 +21,7 @@ use rustpython_vm::function::IntoFuncArgs;
 use rustpython_vm::{AsObject, PyObject, PyObjectRef, PyRef, PyResult, VirtualMachine};
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
+use variables::Comparisons;
 
 /// The parts of `Program` in `runtime/_loader.py` that every event needs.
 pub(crate) struct Program {
@@ -35,6 +37,7 @@ pub(crate) struct Program {
     /// The initial values of global and class variables, if the program has any. Each process has
     /// its own copy.
     variables: Option<Pickle>,
+    comparisons: RefCell<Comparisons>,
     /// What the module printed while it was loaded, with lines.
     printed: Vec<(u32, String)>,
     /// The properties and class variables of the processes, if a tests file reads them.
@@ -203,6 +206,7 @@ impl Program {
             class_attributes: vm
                 .call_method(&object, "class_attributes", ())?
                 .try_into_value(vm)?,
+            comparisons: RefCell::default(),
             history: Rc::default(),
             traced: OnceCell::new(),
             pickler,

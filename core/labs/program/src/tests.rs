@@ -19,6 +19,7 @@ mod rules;
 mod script;
 mod settings;
 mod stories;
+mod variables;
 mod views;
 
 use crate::{Interpreter, PYTHON, install, install_yield_check};

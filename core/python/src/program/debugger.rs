@@ -62,8 +62,12 @@ impl Program {
     ) -> Option<Result<T, Failure>> {
         let pickle = saved.memory.pickle.as_ref()?;
         let list = || {
-            self.reset_globals(None, None, vm)?;
-            let value = self.load_for_reading(saved.is_up, pickle, vm)?;
+            let value = if saved.is_up {
+                self.load_for_reading(None, pickle, vm)?
+            } else {
+                self.reset_globals(None, None, vm)?;
+                self.load_disk(pickle, vm)?
+            };
             convert(runtime_function(module, function, vm)?.call((value,), vm)?)
         };
         let listed = catch_failure(list(), 1, vm);

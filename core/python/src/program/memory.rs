@@ -191,17 +191,21 @@ impl Program {
             .try_into_value(vm)
     }
 
-    /// A copy of a process, or of its disk if it is down, for display.
+    /// A copy of a process, for code that reads only this one. That code sees the process's own
+    /// variables, and `node` as `me`.
     pub(super) fn load_for_reading(
         &self,
-        is_up: bool,
+        node: Option<usize>,
         pickle: &[u8],
         vm: &VirtualMachine,
     ) -> PyResult {
-        if !is_up {
-            return self.load_disk(pickle, vm);
-        }
+        // Loading may run the program's code, which must not see what another call has left.
+        self.reset_globals(node, None, vm)?;
         let objects = self.load_process(pickle, vm)?;
-        self.attach_variables(&objects, vm).map(|_| objects.process)
+        self.attach_variables(&objects, vm)?;
+        if let Some(variables) = objects.variables {
+            self.call_method("restore", (variables,), vm)?;
+        }
+        Ok(objects.process)
     }
 }

@@ -2,6 +2,7 @@
 
 use super::handlers::own_disk;
 use super::memory::{LiveProcess, ProcessObjects};
+use super::variables::VariableSet;
 use super::{Program, Rule, catch_failure, first_line};
 use crate::write_barrier::Writes;
 use crate::{api, json, limits};
@@ -67,7 +68,9 @@ impl Program {
         self.take_writes();
         let result = self
             .rule_arguments(rule, saved, live, &mut borrowed, vm)
-            .and_then(|args| self.evaluate(rule, args, vm));
+            .and_then(|(args, changed)| {
+                self.without_variables(&changed, || self.evaluate(rule, args, vm), vm)
+            });
         // Live objects may share values that copies do not. So a rule that compares identities is
         // checked again, which uses copies now that the live objects are taken.
         if api::take_has_read_identity() && uses_live {
@@ -102,7 +105,8 @@ impl Program {
         Some(verdict)
     }
 
-    /// The dict of processes and, if the rule takes it, that of disks.
+    /// The dict of processes and, if the rule takes it, that of disks. Also the variables that the
+    /// processes have changed.
     fn rule_arguments(
         &self,
         rule: &Rule,
@@ -110,10 +114,11 @@ impl Program {
         live: Vec<Option<LiveProcess>>,
         borrowed: &mut Vec<BorrowedProcess>,
         vm: &VirtualMachine,
-    ) -> PyResult<Vec<PyDictRef>> {
+    ) -> PyResult<(Vec<PyDictRef>, VariableSet)> {
         self.reset_globals(None, None, vm)?;
         let processes = vm.ctx.new_dict();
         let disks = rule.takes_disks.then(|| vm.ctx.new_dict());
+        let mut changed = VariableSet::new();
         for (node, ((name, saved), live)) in self.names.iter().zip(saved).zip(live).enumerate() {
             let pickle = saved.memory.pickle.as_deref().unwrap_or_default();
             if !saved.is_up {
@@ -126,6 +131,7 @@ impl Program {
                 || self.load_process(pickle, vm),
                 |live| Ok(live.objects.clone()),
             )?;
+            changed.extend(self.changed_variables(node, saved.memory.fingerprint, &objects, vm)?);
             let live = live.or_else(|| self.track(&objects, vm));
             let attached = self.attach_variables(&objects, vm)?;
             borrowed.extend(live.map(|live| BorrowedProcess {
@@ -138,7 +144,7 @@ impl Program {
             }
             processes.set_item(&**name, objects.process, vm)?;
         }
-        Ok([processes].into_iter().chain(disks).collect())
+        Ok(([processes].into_iter().chain(disks).collect(), changed))
     }
 
     /// Starts watching a new copy, so that later calls can use it too.

@@ -1,6 +1,7 @@
 //! Evaluates a program's views. They get copies of the processes, so whatever they change is
 //! discarded.
 
+use super::variables::VariableSet;
 use super::{Program, catch_failure};
 use crate::{api, json, limits};
 use lightcone_python_rpc::{Environment, Failure, Memory, Observations, Pickle, SavedProcess};
@@ -35,20 +36,27 @@ impl Program {
         self.reset_globals(None, None, vm)?;
         let processes = vm.ctx.new_dict();
         let disks = vm.ctx.new_dict();
-        for ((name, saved), pickle) in self.names.iter().zip(saved).zip(pickles) {
-            let copy = self.load_for_reading(saved.is_up, pickle, vm)?;
-            if saved.is_up {
-                disks.set_item(&**name, copy.get_attr("disk", vm)?, vm)?;
-                processes.set_item(&**name, copy, vm)?;
-            } else {
+        let mut changed = VariableSet::new();
+        for (node, (saved, pickle)) in saved.iter().zip(pickles).enumerate() {
+            let name = &*self.names[node];
+            if !saved.is_up {
                 // Only the disk is left of a crashed process.
-                disks.set_item(&**name, copy, vm)?;
+                disks.set_item(name, self.load_disk(pickle, vm)?, vm)?;
+                continue;
             }
+            let objects = self.load_process(pickle, vm)?;
+            changed.extend(self.changed_variables(node, saved.memory.fingerprint, &objects, vm)?);
+            self.attach_variables(&objects, vm)?;
+            disks.set_item(name, objects.process.get_attr("disk", vm)?, vm)?;
+            processes.set_item(name, objects.process, vm)?;
         }
 
         let messages = json::from_json(messages, vm)?;
-        let content = vm.call_method(view, "content", (processes, disks, messages))?;
-        json::to_json(&content, vm)
+        let content = || {
+            let content = vm.call_method(view, "content", (processes, disks, messages))?;
+            json::to_json(&content, vm)
+        };
+        self.without_variables(&changed, content, vm)
     }
 
     pub(crate) fn is_past_cut(
@@ -61,13 +69,8 @@ impl Program {
     ) -> Option<Result<bool, Failure>> {
         let pickle = memory.pickle.as_ref()?;
         let is_past = |view: &PyObject| {
-            self.reset_globals(Some(node.into()), None, vm)?;
-            vm.call_method(
-                view,
-                "is_past_cut",
-                (self.load_for_reading(true, pickle, vm)?,),
-            )?
-            .is_true(vm)
+            let process = self.load_for_reading(Some(node.into()), pickle, vm)?;
+            vm.call_method(view, "is_past_cut", (process,))?.is_true(vm)
         };
         Some(self.with_view(environment, view, is_past, vm))
     }

@@ -25,7 +25,7 @@ fn run_with(views: &str) -> Run {
     run(&format!("{PROGRAM}{views}"))
 }
 
-fn hints_and_cuts(run: &Run) -> (Vec<Hint>, Vec<CutHint>) {
+pub(super) fn hints_and_cuts(run: &Run) -> (Vec<Hint>, Vec<CutHint>) {
     let (_, mut source) = run.start_hints().expect("programs give hints");
     let mut hints = Vec::new();
     for id in (0..run.position()).filter(|id| run.trace().record(*id).node_id().is_some()) {
