@@ -21,6 +21,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 const TIMEOUT_DEFAULT: Duration = Duration::from_secs(60);
+const MEGABYTES_DEFAULT: u64 = 1024;
 const POLL_INTERVAL: Duration = Duration::from_millis(20);
 
 /// After an error, the last line on standard error is its sentence.
@@ -38,14 +39,18 @@ pub(crate) struct Limits {
     /// Stop a test or a replay after this much processor time [default: 60]
     #[arg(long, value_name = "SECONDS", value_parser = seconds())]
     pub timeout: Option<Duration>,
-    /// Stop a test or a replay that needs more memory
-    #[arg(long = "max-memory", value_name = "MB", default_value = "1024", value_parser = count(1 << 20))]
-    pub max_megabytes: u64,
+    /// Stop a test or a replay that needs more memory [default: 1024]
+    #[arg(long = "max-memory", value_name = "MB", value_parser = count(1 << 20))]
+    pub max_megabytes: Option<u64>,
 }
 
 impl Limits {
     pub(crate) fn time(&self) -> Duration {
         self.timeout.unwrap_or(TIMEOUT_DEFAULT)
+    }
+
+    fn megabytes(&self) -> u64 {
+        self.max_megabytes.unwrap_or(MEGABYTES_DEFAULT)
     }
 
     /// A blocked child uses no processor time, so real time is limited too, with room for a very
@@ -159,7 +164,7 @@ impl Child {
         match self.process.wait().ok().and_then(|status| status.code()) {
             Some(TIME_STATUS) => Stop::Time(self.limits.time()),
             Some(MEMORY_STATUS) => Stop::Memory {
-                megabytes: self.limits.max_megabytes,
+                megabytes: self.limits.megabytes(),
             },
             Some(WATCHDOG_STATUS) => Stop::Watchdog { cause: last_line() },
             Some(ERROR_STATUS) => Stop::Error(last_line().trim_end_matches('.').into()),
@@ -250,7 +255,7 @@ fn enforce(limits: Limits, clock_start: &Mutex<Option<ProcessTime>>) {
             exit(TIME_STATUS);
         }
         if memory_stats::memory_stats()
-            .is_some_and(|used| used.physical_mem as u64 > limits.max_megabytes << 20)
+            .is_some_and(|used| used.physical_mem as u64 > limits.megabytes() << 20)
         {
             exit(MEMORY_STATUS);
         }

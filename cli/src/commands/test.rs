@@ -19,6 +19,10 @@ use lightcone_grading::{TestReport, TestResult};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+/// Gradescope kills an autograder at 768 MB, and the student then gets no results. The rest is for
+/// this process, Gradescope's own, and what the child allocates before it notices the limit.
+const GRADESCOPE_MEGABYTES: u64 = 512;
+
 #[derive(clap::Args)]
 #[command(after_help = "\
 Without --tests, each scenario of the program is a test, and so is a search of 200 runs. There is then no default \
@@ -40,7 +44,7 @@ pub(crate) struct Options {
     /// Also write the results as JUnit XML
     #[arg(long, value_name = "FILE")]
     junit: Option<PathBuf>,
-    /// Also write Gradescope's results.json
+    /// Also write Gradescope's results.json, and lower the default of --max-memory to 512
     #[arg(long, value_name = "FILE")]
     gradescope: Option<PathBuf>,
     /// Save the smallest failing run of each test in this folder
@@ -54,6 +58,16 @@ pub(crate) struct Options {
     /// Be the child process that runs the tests
     #[arg(long, hide = true)]
     worker: bool,
+}
+
+impl Options {
+    fn limits(&self) -> Limits {
+        let mut limits = self.limits;
+        if self.gradescope.is_some() {
+            limits.max_megabytes.get_or_insert(GRADESCOPE_MEGABYTES);
+        }
+        limits
+    }
 }
 
 pub(crate) fn command(options: &Options) -> Result<(), Failure> {
@@ -109,7 +123,7 @@ fn run_tests(program: &str, tests: Option<&TestsFile>, limits: Limits) -> Result
 fn run_own_tests(options: &Options) -> Result<TestReport, Failure> {
     let limits = Limits {
         timeout: options.limits.timeout.or(Some(Duration::MAX)),
-        ..options.limits
+        ..options.limits()
     };
     let Outcome {
         report, problem, ..
@@ -123,7 +137,7 @@ fn run_own_tests(options: &Options) -> Result<TestReport, Failure> {
 /// tests.
 fn run_tests_file(tests: &TestsFile, options: &Options) -> Result<TestReport, Failure> {
     let outcome = match open(&options.program).map(|(_, reader)| read_program(reader)) {
-        Ok(Ok(program)) => run_tests(&program, Some(tests), options.limits)?,
+        Ok(Ok(program)) => run_tests(&program, Some(tests), options.limits())?,
         Ok(Err(reason)) => Outcome::unreadable(tests, &reason),
         // The student may have given the file another name.
         Err(Failure::Input(reason)) => {

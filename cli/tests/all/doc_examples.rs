@@ -332,23 +332,3 @@ fn relative_links_lead_to_files_and_headings() {
     }
     assert!(broken.is_empty(), "broken links:\n{}", broken.join("\n"));
 }
-
-#[test]
-fn the_autograder_stays_within_the_default_memory_of_gradescope() {
-    const CONTAINER_MEGABYTES: u32 = 768;
-    let manual = include_str!("../../../docs/testing.md");
-    let command = manual
-        .lines()
-        .find(|line| line.starts_with("lightcone test /autograder/"))
-        .expect("an example");
-    let limit = command
-        .split(' ')
-        .skip_while(|word| *word != "--max-memory")
-        .nth(1)
-        .expect("it sets a limit");
-    assert!(
-        limit
-            .parse::<u32>()
-            .is_ok_and(|megabytes| megabytes < CONTAINER_MEGABYTES)
-    );
-}

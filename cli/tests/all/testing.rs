@@ -271,6 +271,48 @@ fn a_bad_submission_affects_only_its_own_row() {
 }
 
 #[test]
+fn a_program_is_stopped_below_the_memory_of_gradescope() {
+    // No single event reaches its own limit, but a module keeps what each has made.
+    let hoarder = "import string
+class Process:
+    def broadcast(self, text):
+        timer('grow', 1)
+    def after_grow(self):
+        vars(string).setdefault('kept', []).append([b'x' * 9_000_000 for _ in range(5)])
+        timer('grow', 1)";
+    let folder = Folder::new("hoarder", &[("a.py", hoarder.as_bytes())]);
+    folder.run("test a.py --tests tests.py --gradescope g.json", 1);
+    assert_contains(&folder.read("g.json"), &["stopped at 512 MB"]);
+}
+
+#[test]
+#[ignore = "long: cargo xtask test runs it"]
+fn a_program_whose_messages_multiply_gets_its_error_in_gradescope() {
+    let flood = "class Process:
+    def broadcast(self, text):
+        send(everybody, 'm', text=text, path=[me])
+    def on_m(self, sender, text, path):
+        deliver(text)
+        send(others, 'm', text=text, path=path + [me])";
+    let tests = "PROCESSES = 4
+def finally_delivered(processes):
+    return deliveries('P2') == ['a']
+def scenario_one():
+    at(10, 'P1', 'broadcast', text='a')";
+    let files = [("a.py", flood.as_bytes()), ("tests.py", tests.as_bytes())];
+    let folder = Folder::new("flood", &files);
+    folder.run("test a.py --tests tests.py --gradescope g.json", 1);
+    assert_contains(
+        &folder.read("g.json"),
+        &[
+            "failed on line 6",
+            "limited to 50,000 messages",
+            "no replay",
+        ],
+    );
+}
+
+#[test]
 fn the_limits_can_be_set() {
     let folder = Folder::new("limits", &[("a.py", format!("{HANG}\n{RIGHT}").as_bytes())]);
     for (option, reason) in [

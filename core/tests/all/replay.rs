@@ -177,6 +177,23 @@ fn a_long_run_keeps_few_snapshots_and_can_seek_anywhere() {
     println!("{len} records, {} snapshots", run.snapshots());
 }
 
+#[test]
+fn snapshots_are_rare_while_many_messages_are_in_transit() {
+    let scenario = parse_scenario(
+        r#"{"format":"lightcone/1","lab":"vector-clocks","network":{"delay_ms":10000},
+        "acts":[{"at_ms":1,"act":{"workload":{"op":"send","nodes":["P1","P2"],"count":30000,"every_ms":0.1}}}],
+        "until_ms":20000}"#,
+    );
+    let mut run = run(scenario.clone());
+    assert!(run.trace().len() >= 60_000, "{}", run.trace().len());
+    assert!(run.snapshots() <= 25, "{} snapshots", run.snapshots());
+
+    let mut stepped = Run::new(scenario);
+    stepped.seek(50_000);
+    run.seek(50_000);
+    assert_eq!(visible_state(&run), visible_state(&stepped));
+}
+
 /// Imitates a user: repeatedly seeks forwards or backwards and performs an act.
 fn perform_random_actions(run: &mut Run, rng: &mut TestRng, action_count: u64) {
     let n = run.names().len() as u64;

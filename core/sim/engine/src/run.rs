@@ -53,6 +53,9 @@ const BATCH_RECORDS: u32 = 65_536;
 /// Above this count, every other snapshot is dropped and their spacing doubles, which bounds their
 /// memory.
 const SNAPSHOTS_MAX: usize = 256;
+/// A snapshot copies the messages in transit. With at most this many for each record up to the next
+/// one, snapshots take less memory than the records, even if messages multiply.
+const SNAPSHOT_FLIGHTS_PER_RECORD_MAX: u32 = 2;
 /// A number of records that no run reaches.
 const NO_RECORD_LIMIT: u32 = u32::MAX;
 
@@ -667,11 +670,12 @@ impl Run {
     }
 
     /// The position at which the next snapshot is due: the first multiple of the interval after the
-    /// last snapshot.
+    /// last snapshot, or later if that one is large.
     fn next_snapshot_position(&self) -> u32 {
-        let last = self.snapshots.last().map_or(0, |s| s.record_count);
-        let interval_start = last - last % self.snapshot_interval;
-        interval_start.saturating_add(self.snapshot_interval)
+        let last = self.snapshots.last().expect("a run always has a snapshot");
+        let interval_start = last.record_count - last.record_count % self.snapshot_interval;
+        let distance = last.flight_slot_count() / SNAPSHOT_FLIGHTS_PER_RECORD_MAX;
+        interval_start.saturating_add(self.snapshot_interval.max(distance))
     }
 
     /// Doubles the interval, and keeps only the first snapshot in each new interval.

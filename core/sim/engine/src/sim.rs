@@ -439,6 +439,11 @@ impl World {
         self.flights.iter().filter(|f| f.event_seq != 0)
     }
 
+    /// The most messages that have been in transit at once. A copy of the world has room for all.
+    pub(crate) fn flight_slot_count(&self) -> u32 {
+        self.flights.len() as u32
+    }
+
     /// Runs until at least one record is written. Returns false if there is none up to `limit_us`.
     pub(crate) fn advance(&mut self, shared: &mut RunShared<'_>, limit_us: u64) -> bool {
         let before = self.record_count;

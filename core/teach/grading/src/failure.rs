@@ -2,13 +2,45 @@
 
 use crate::{FailingRun, TestStatus};
 use lightcone_analysis::violation_summary::summary_steps;
-use lightcone_base::format::identifier_to_words;
+use lightcone_base::format::{identifier_to_words, with_thousands};
 use lightcone_engine::shrink::MinimisedRun;
 use lightcone_engine::{Run, ViolationReport, run};
 use lightcone_program::examples::STARTER_PROGRAM;
 use lightcone_program::{FoundViolation, NO_ERRORS, PYTHON, public_tests};
 use lightcone_scenario::Scenario;
-use lightcone_trace::{Action, ActionTime};
+use lightcone_trace::{Action, ActionTime, MessageId};
+
+/// Minimising and explaining a run repeat it many times. With more messages than this, as when they
+/// multiply without end, that would exceed a test's time and memory.
+const REPLAYED_MESSAGES_MAX: MessageId = 50_000;
+
+/// The result of a failing run that is too long to repeat, or `None` for any other.
+pub(crate) fn status_if_too_long(run: &Run) -> Option<TestStatus> {
+    let violation = run.violations().into_iter().next()?;
+    let trace = run.trace();
+    if trace.message_count() <= REPLAYED_MESSAGES_MAX
+        || trace.message(REPLAYED_MESSAGES_MAX).send > violation.id
+    {
+        return None;
+    }
+    let explain = format!(
+        "{}\nThe run has more than {} messages before that, so there is no replay.",
+        explain(&violation),
+        with_thousands(REPLAYED_MESSAGES_MAX.into())
+    );
+    Some(TestStatus::Failed { explain, run: None })
+}
+
+fn explain(violation: &ViolationReport) -> String {
+    match violation.rule {
+        NO_ERRORS => violation.explain.clone(),
+        rule => format!(
+            "The rule “{}” is violated. {}",
+            identifier_to_words(rule),
+            violation.explain
+        ),
+    }
+}
 
 /// The scenario of a run, ending at its first violation. It includes the settling, if that came
 /// first.
@@ -64,14 +96,6 @@ pub(crate) fn failed_status(name: &str, scenario: Scenario) -> TestStatus {
             run: None,
         };
     };
-    let explain = match violation.rule {
-        NO_ERRORS => violation.explain.clone(),
-        rule => format!(
-            "The rule “{}” is violated. {}",
-            identifier_to_words(rule),
-            violation.explain
-        ),
-    };
     let failing_run = FailingRun {
         scenario: run.scenario().to_json_line(),
         public_scenario: without_tests(&run, &violation).to_json_line(),
@@ -82,7 +106,7 @@ pub(crate) fn failed_status(name: &str, scenario: Scenario) -> TestStatus {
             .into(),
     };
     TestStatus::Failed {
-        explain,
+        explain: explain(&violation),
         run: Some(Box::new(failing_run)),
     }
 }

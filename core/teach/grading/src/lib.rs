@@ -355,7 +355,7 @@ impl CurrentTest<'_> {
         // The scenario itself must keep the rules, whatever it does.
         let is_ignored = is_variation && explore::is_outside_assumptions(&run);
         if options.violated_rules.is_empty() && run.is_violated() && !is_ignored {
-            return self.shrink(&unsettled, &run);
+            return self.shrink(&unsettled, run);
         }
 
         // The notes describe only the scenario itself, but any run that counts may check a rule.
@@ -399,7 +399,7 @@ impl CurrentTest<'_> {
         if let Some(found) = &attempt.found {
             return self.shrink(
                 &found.scenario,
-                &explore::run_and_settle(found.scenario.clone()),
+                explore::run_and_settle(found.scenario.clone()),
             );
         }
         if self.result.runs == self.result.max_runs {
@@ -418,8 +418,13 @@ impl CurrentTest<'_> {
 
     /// Starts to minimise a failing run, or fails the test at once if that is not possible.
     /// `failed` is the run of `unsettled`, and has been settled if it needs that to fail.
-    fn shrink(&self, unsettled: &Scenario, failed: &Run) -> Task {
-        let original = failure::up_to_violation(failed);
+    fn shrink(&self, unsettled: &Scenario, failed: Run) -> Task {
+        if let Some(status) = failure::status_if_too_long(&failed) {
+            return Task::Finish(status);
+        }
+        let original = failure::up_to_violation(&failed);
+        // The run may be long after its violation, and minimising begins by repeating all of it.
+        drop(failed);
         if self.shrink_budget == 0 {
             return self.fail(original);
         }
