@@ -278,7 +278,7 @@ class Process:
     def broadcast(self, text):
         timer('grow', 1)
     def after_grow(self):
-        vars(string).setdefault('kept', []).append([b'x' * 9_000_000 for _ in range(5)])
+        vars(string).setdefault('kept', []).append([b'x' * 3_000 * 3_000 for _ in range(5)])
         timer('grow', 1)";
     let folder = Folder::new("hoarder", &[("a.py", hoarder.as_bytes())]);
     folder.run("test a.py --tests tests.py --gradescope g.json", 1);

@@ -35,12 +35,13 @@ fn restart_build_script() -> ! {
         .env_clear()
         .env(RESTARTED, "1")
         .env("TARGET", variable("TARGET"))
-        // The absolute path would contain the user's name.
-        .current_dir(variable("OUT_DIR"))
-        .env("OUT_DIR", ".")
+        .env("OUT_DIR", variable("OUT_DIR"))
         // If the script found git, it would embed the branch and commit of the enclosing repository.
         .env("PATH", "")
         .status()
         .expect("the build script can start itself");
+    // The script has listed even these variables, and code for them would embed this file's path.
+    let list = PathBuf::from(variable("OUT_DIR")).join("env_vars.rs");
+    std::fs::write(list, "sysvars! {}").expect("a build script may write to OUT_DIR");
     exit(status.code().unwrap_or(1))
 }
