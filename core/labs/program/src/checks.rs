@@ -71,7 +71,7 @@ impl StateCheck<Python> for ProgramRuleCheck {
         let note = cx.history.note(record);
         self.latest_record = id;
         self.now_us = record.at_us;
-        self.observer.observe(cx, record);
+        self.observer.observe(cx, processes, record);
 
         // Report only the first fault that the program does not expect. In a tests file, `FAULTS`
         // lists the faults to add to its scenarios, which may contain others, so skip the check.
@@ -81,7 +81,7 @@ impl StateCheck<Python> for ProgramRuleCheck {
                 .iter()
                 .all(|assumption| !assumption.is_fault)
         {
-            self.broken_assumptions.extend(self.faults.observe(cx, id));
+            self.broken_assumptions.extend(self.faults.observe(cx, processes, id));
         }
         let Settings {
             lab, environment, ..

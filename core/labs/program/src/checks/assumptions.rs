@@ -4,9 +4,9 @@ use crate::description::CRASH_STOP;
 use crate::protocol::Python;
 use crate::protocol::note::NoteContent;
 use crate::protocol::setup::Settings;
-use lightcone_protocol::{BrokenAssumption, CheckContext};
+use lightcone_protocol::{BrokenAssumption, CheckContext, ProcessView};
 use lightcone_trace::{DropReason, NodeId, Record, RecordId, RecordKind, drop_reason};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The JSON values that are false in Python.
 const FALSE_VALUES: [&str; 7] = ["false", "null", "0", "0.0", "\"\"", "[]", "{}"];
@@ -40,12 +40,22 @@ fn is_tolerated(setup: &Settings, fault: &str) -> bool {
         || conditional.any(|(setting, faults)| faults.iter().any(|f| f == fault) && is_on(setting))
 }
 
+/// Whether a record drops a message of a crashed sender. This is how a scenario lets a crash
+/// interrupt a broadcast, so it is no separate fault.
+pub(super) fn is_lost_with_sender(
+    cx: &CheckContext<'_, Python>,
+    processes: &[ProcessView<'_, Python>],
+    record: &Record,
+) -> bool {
+    let sender = || usize::from(cx.history.trace.message(record.message).from);
+    record.kind == RecordKind::Drop && processes[sender()].state.is_none()
+}
+
 #[derive(Clone, Default)]
 pub(crate) struct FaultCheck {
     /// For each link, the highest number among its received messages. Empty if reordering is
     /// tolerated.
     latest_received: BTreeMap<(NodeId, NodeId), u32>,
-    down: BTreeSet<NodeId>,
     /// For each link, the lowest number among the messages that were lost in their sender's crash.
     first_lost: BTreeMap<(NodeId, NodeId), u32>,
 }
@@ -54,9 +64,18 @@ impl FaultCheck {
     pub(crate) fn observe(
         &mut self,
         cx: &CheckContext<'_, Python>,
+        processes: &[ProcessView<'_, Python>],
         id: RecordId,
     ) -> Option<BrokenAssumption> {
-        let (assumption, cause) = self.unlisted_fault(cx, cx.history.trace.record(id))?;
+        let record = cx.history.trace.record(id);
+        if is_lost_with_sender(cx, processes, record) {
+            let message = cx.history.trace.message(record.message);
+            let link = (message.from, message.to);
+            let first = self.first_lost.entry(link).or_insert(message.n);
+            *first = message.n.min(*first);
+            return None;
+        }
+        let (assumption, cause) = self.unlisted_fault(cx, record)?;
         Some(broken_assumption(id, assumption, &cause, true))
     }
 
@@ -80,29 +99,10 @@ impl FaultCheck {
                 .note(record)
                 .is_some_and(|note| matches!(note.content, NoteContent::Error(_)))
         };
-        match record.kind {
-            RecordKind::Crash => {
-                self.down.insert(record.node);
-            }
-            RecordKind::Restart => {
-                self.down.remove(&record.node);
-                self.first_lost.retain(|(from, _), _| *from != record.node);
-            }
-            _ => {}
+        if record.kind == RecordKind::Restart {
+            self.first_lost.retain(|(from, _), _| *from != record.node);
         }
         match record.kind {
-            // This is how a scenario lets a crash interrupt a broadcast.
-            RecordKind::Drop
-                if self
-                    .down
-                    .contains(&cx.history.trace.message(record.message).from) =>
-            {
-                let message = cx.history.trace.message(record.message);
-                let link = (message.from, message.to);
-                let first = self.first_lost.entry(link).or_insert(message.n);
-                *first = message.n.min(*first);
-                None
-            }
             RecordKind::Crash if excludes(&["crash", CRASH_STOP]) && !is_exception() => {
                 Some(("No process crashes", by_process("crashes")))
             }

@@ -1,15 +1,16 @@
 //! Collects the requests, replies, deliveries, message counts, delays and faults that rules can ask
 //! for.
 
+use super::assumptions::is_lost_with_sender;
 use crate::description::{Description, needs_events};
 use crate::protocol::Python;
 use crate::protocol::note::NoteContent;
 use lightcone_base::json::{JsonObject, millis_text};
 use lightcone_base::shared_vec::SharedVec;
-use lightcone_protocol::CheckContext;
+use lightcone_protocol::{CheckContext, ProcessView};
 use lightcone_python_rpc::{EventHistory, Observations, ObservedEvent, encode};
 use lightcone_trace::{Action, DropReason, MessageId, NodeId, Record, RecordKind, drop_reason};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::rc::Rc;
 use xxhash_rust::xxh64::xxh64;
@@ -21,7 +22,6 @@ pub(crate) struct Observer {
     checked_count: usize,
     delivery_counts: BTreeMap<NodeId, u32>,
     message_counts: BTreeMap<&'static str, u64>,
-    down: BTreeSet<NodeId>,
     longest_delay_us: u64,
     /// `None` until a message has arrived.
     shortest_delay_us: Option<u64>,
@@ -31,7 +31,7 @@ pub(crate) struct Observer {
 }
 
 impl Observer {
-    pub(crate) fn observe(&mut self, cx: &CheckContext<'_, Python>, record: &Record) {
+    pub(crate) fn observe(&mut self, cx: &CheckContext<'_, Python>, processes: &[ProcessView<'_, Python>], record: &Record) {
         let description = cx.ctx.setup.lab.description;
         if record.kind == RecordKind::Send && description.observes("message_count") {
             for message in record.sent_messages() {
@@ -44,7 +44,7 @@ impl Observer {
         if description.observes("longest_delay") || description.observes("shortest_delay") {
             self.observe_delays(record, description.has_messages_first);
         }
-        if description.observes("faults") {
+        if description.observes("faults") && !is_lost_with_sender(cx, processes, record) {
             self.observe_faults(cx, record);
         }
         self.fault_count += u64::from(matches!(
@@ -90,20 +90,14 @@ impl Observer {
     fn observe_faults(&mut self, cx: &CheckContext<'_, Python>, record: &Record) {
         let message = || cx.history.trace.message(record.message);
         let is_forced = record.code != 0;
-        match record.kind {
-            RecordKind::Crash => _ = self.down.insert(record.node),
-            RecordKind::Restart => _ = self.down.remove(&record.node),
-            _ => {}
-        }
         let (node, changes): (_, &[(&str, bool)]) = match record.kind {
             RecordKind::Crash => (record.node, &[("pause", true), ("crash", false)]),
             RecordKind::Restart => (record.node, &[("crash", true)]),
             RecordKind::Pause => (record.node, &[("pause", false)]),
             RecordKind::Resume => (record.node, &[("pause", true)]),
-            // A message that is lost with its sender or receiver is no separate fault.
+            // A message that is lost with its receiver is no separate fault.
             RecordKind::Drop
-                if drop_reason(record) != DropReason::Crashed
-                    && !self.down.contains(&message().from) =>
+                if drop_reason(record) != DropReason::Crashed =>
             {
                 (message().to, &[("loss", false)])
             }
