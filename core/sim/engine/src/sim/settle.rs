@@ -25,11 +25,12 @@ pub(crate) enum SettleState {
     #[default]
     Off,
     /// Faults ended at `since_us`; the last progress was at `last_progress_us`. It is not quiet
-    /// before `grace_end_us`.
+    /// before `grace_end_us`. `recovery_us` is the lab's, kept here because every event needs it.
     On {
         since_us: u64,
         last_progress_us: u64,
         grace_end_us: u64,
+        recovery_us: u64,
     },
     /// Liveness was checked. `still_active` is true if the deadline was reached first. A run that
     /// ends before `checked_us` does not get that far.
@@ -105,6 +106,7 @@ impl World {
             since_us: self.now_us,
             last_progress_us: self.now_us,
             grace_end_us: 0,
+            recovery_us: shared.store.machine.recovery_us(),
         };
         for node in 0..self.processes.len() as NodeId {
             let result = match self.processes[usize::from(node)].status {
@@ -129,6 +131,7 @@ impl World {
             since_us,
             last_progress_us,
             grace_end_us,
+            recovery_us,
         } = self.settling
         else {
             return false;
@@ -150,7 +153,6 @@ impl World {
             let quiet_us = QUIET_US.max(QUIET_DELAY_FACTOR * max_delay_us);
             let is_working =
                 at_us <= last_progress_us + quiet_us || self.has_non_periodic_timer(shared);
-            let recovery_us = shared.store.machine.recovery_us();
             let has_grace = at_us <= grace_end_us;
             let may_recover = has_grace
                 || at_us - last_progress_us
