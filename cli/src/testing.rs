@@ -61,18 +61,8 @@ pub(crate) fn format_score(points: f64, max_points: f64) -> String {
 
 /// Such as "1 of 2 tests passed, 3 of 4 points".
 pub(crate) fn format_total(report: &TestReport) -> String {
-    let is_unchecked = report.points() > 0.0
-        && report
-            .tests
-            .iter()
-            .all(|test| test.is_unchecked() || !test.passed());
-    let reason = if is_unchecked {
-        " for raising no exception"
-    } else {
-        ""
-    };
     format!(
-        "{}, {}{reason}",
+        "{}, {}",
         report.summary(),
         format_score(report.points(), report.max_points())
     )
@@ -87,10 +77,10 @@ pub(crate) enum Verdict {
 
 impl Verdict {
     pub(crate) fn of(test: &TestResult) -> Verdict {
-        match test.passed() {
-            true if test.is_unchecked() => Verdict::NotChecked,
-            true => Verdict::Passed,
-            false => Verdict::Failed,
+        match test.status {
+            TestStatus::Passed { .. } => Verdict::Passed,
+            TestStatus::Unchecked { .. } => Verdict::NotChecked,
+            TestStatus::Pending | TestStatus::Failed { .. } => Verdict::Failed,
         }
     }
 

@@ -26,7 +26,7 @@ const GRADESCOPE_MEGABYTES: u64 = 512;
 #[derive(clap::Args)]
 #[command(after_help = "\
 Without --tests, each scenario of the program is a test, and so is a search of 200 runs. There is then no default \
-time limit. The exit status is 1 if a test fails.
+time limit. The exit status is 1 if a test fails, or leaves a rule unchecked.
 
 Examples:
   lightcone test lock.py -o failures
@@ -180,7 +180,7 @@ fn save_failing_runs(report: &TestReport, folder: &Path) -> Result<(), Failure> 
         std::fs::create_dir_all(folder).in_file(folder)?;
         write_file(
             &failing_run_path(folder, test),
-            pretty(&run.public_scenario).as_bytes(),
+            pretty(run.public_scenario.text()).as_bytes(),
         )?;
     }
     Ok(())
@@ -199,7 +199,7 @@ fn format_results(report: &TestReport, options: &Options) -> String {
         let name = escape_controls(&test.name);
         let score = format_score(test.points(), test.max_points);
         let (style, score) = match verdict {
-            Verdict::NotChecked => (BOLD, verdict.label().into()),
+            Verdict::NotChecked => (BOLD, format!("{}, {score}", verdict.label())),
             Verdict::Passed => (SUCCESS_STYLE, score),
             Verdict::Failed => (ERROR_STYLE, score),
         };

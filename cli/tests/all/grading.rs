@@ -96,14 +96,17 @@ fn a_failure_is_minimised_and_replays_without_the_tests() {
     assert_eq!(report.points(), 1.0);
     let run = failure(&report.tests[1]).1.expect("it ran");
     let private = replay(&run.scenario);
-    let public = replay(&run.public_scenario);
+    let public = replay(run.public_scenario.text());
     assert_eq!(private.scenario().acts.len(), 2);
     assert_eq!(
         (private.violations()[0].rule, private.violations()[0].id),
         ("one-at-a-time", run.record)
     );
     assert_eq!(public.violations(), private.violations());
-    assert!(run.scenario.contains("hidden words") && !run.public_scenario.contains("hidden words"));
+    assert!(
+        run.scenario.contains("hidden words")
+            && !run.public_scenario.text().contains("hidden words")
+    );
     assert!(
         run.story[..2].concat().contains("state wanted → held"),
         "{:?}",
@@ -151,7 +154,11 @@ def scenario_late():
 #[test]
 fn a_recorded_verdict_is_not_repeated_for_another_program_or_run() {
     let report = report(&broken_lock(), LOCK_TESTS);
-    let public = &failure(&report.tests[1]).1.expect("it ran").public_scenario;
+    let public = &failure(&report.tests[1])
+        .1
+        .expect("it ran")
+        .public_scenario
+        .json_line();
     let mut moved = replay(public).scenario().clone();
     moved.acts.remove(0);
     for run in [
@@ -180,7 +187,7 @@ fn a_liveness_failure_replays_without_settling_by_hand() {
         );
     let report = report(&wasteful, LOCK_TESTS);
     let run = failure(&report.tests[0]).1.expect("it ran");
-    for json in [&run.scenario, &run.public_scenario] {
+    for json in [&run.scenario, run.public_scenario.text()] {
         assert_eq!(replay(json).violations()[0].rule, "few-messages");
     }
 }
@@ -192,7 +199,7 @@ fn a_liveness_failure_replays_although_heartbeats_go_on() {
     let tests = "def finally_never(processes):\n    return False\ndef scenario_idle():\n    pass\n";
     let report = report(program, tests);
     let run = failure(&report.tests[0]).1.expect("it ran");
-    for json in [&run.scenario, &run.public_scenario] {
+    for json in [&run.scenario, run.public_scenario.text()] {
         assert_eq!(replay(json).violations()[0].rule, "never");
     }
 }
@@ -375,35 +382,36 @@ fn the_search_does_not_call_a_helper_that_lacks_an_underscore() {
 }
 
 #[test]
-fn a_test_that_checks_no_rule_says_so() {
+fn a_test_that_leaves_a_rule_unchecked_earns_nothing() {
     let scenarios =
         "def scenario_up():\n    at(1, 'P1', 'enter')\ndef scenario_down():\n    crash(1, 'P2')\n";
-    let without_rules = report(LOCK, scenarios);
+    let refused = TestRunner::new(LOCK, None, Some(scenarios)).err();
+    assert!(matches!(refused, Some(InputError::Tests(e)) if e.message.contains("no rule")));
+    let report = report(LOCK, &format!("{SKIPPED_RULE}{scenarios}"));
     assert_eq!(
-        (without_rules.summary().as_str(), without_rules.points()),
-        ("2 tests not checked", 2.0)
-    );
-    let skipped = "FAULTS = ['crash-stop']\ndef finally_idle(processes):\n    return processes['P2'].state != 'held'\n";
-    assert_eq!(
-        report(LOCK, &format!("{skipped}{scenarios}")).summary(),
-        "1 of 2 tests passed, 1 not checked"
+        (report.summary().as_str(), report.points()),
+        ("1 of 2 tests passed, 1 not checked", 1.0)
     );
 }
 
+/// One of these rules is skipped once P2 has crashed.
+const SKIPPED_RULE: &str = "FAULTS = ['crash-stop']
+def always_fine(processes):
+    return True
+def finally_idle(processes):
+    return processes['P2'].state != 'held'
+";
+
 #[test]
-fn the_released_runner_reports_an_unchecked_test_as_passed_with_a_note() {
+fn the_released_runner_reports_an_unchecked_test_as_failed() {
     use lightcone_core::grading as released;
     install_interpreter();
-    let tests = "def scenario_up():\n    at(1, 'P1', 'enter')\n";
+    let tests = &format!("{SKIPPED_RULE}def scenario_down():\n    crash(1, 'P2')\n");
     let mut runner = released::TestRunner::new(LOCK, None, Some(tests)).unwrap();
     assert_eq!(runner.report(), &released::list_tests(tests).unwrap());
     while runner.step() {}
     let current = &report(LOCK, tests).tests[0];
     assert!(matches!(current.status, TestStatus::Unchecked { .. }));
-    let notes = current.notes();
-    assert_eq!(
-        runner.report().tests[0].status,
-        released::TestStatus::Passed { notes }
-    );
+    assert!(!runner.report().all_passed());
     assert!(runner.report().tests[0].is_unchecked());
 }

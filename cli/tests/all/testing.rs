@@ -99,15 +99,15 @@ fn assert_contains(text: &str, parts: &[&str]) {
 }
 
 #[test]
-fn no_format_calls_a_test_without_rules_passed() {
-    let tests = b"def scenario_one():\n    at(1, 'P1', 'broadcast', 'a')\n";
+fn no_format_calls_an_unchecked_test_passed() {
+    let tests = b"def always_up(processes):\n    return bool(processes['P2'])\ndef scenario_one():\n    at(1, 'P1', 'broadcast', 'a')\n    crash(2, 'P2')\n";
     let folder = Folder::new(
         "no-rules",
         &[("class/a.py", RIGHT.as_bytes()), ("tests.py", tests)],
     );
     let output = folder.run(
         "test class/a.py --tests tests.py --json --junit j.xml --gradescope g.json",
-        0,
+        1,
     );
     let test = &stdout_json(&output)["tests"][0];
     assert_eq!(
@@ -116,7 +116,7 @@ fn no_format_calls_a_test_without_rules_passed() {
     );
     assert_contains(
         &stderr(&folder.run("grade class --tests tests.py --feedback f", 0)),
-        &["one was not checked"],
+        &["one earns no points"],
     );
     for text in ["j.xml", "g.json", "f/a.html"].map(|name| folder.read(name)) {
         assert!(
@@ -132,12 +132,12 @@ fn a_program_is_tested_with_its_own_scenarios_and_a_search() {
     let program =
         format!("{RIGHT}\ndef scenario_hello():\n    at(1, 'P1', 'broadcast', text='a')\n");
     let folder = Folder::new("own", &[("a.py", program.as_bytes()), ("b.py", b"def (")]);
-    let output = stdout(&folder.run("test a.py", 0));
+    let output = stdout(&folder.run("test a.py", 1));
     assert_contains(
         &output,
         &[
-            "? hello (not checked)",
-            "? search (not checked)",
+            "? hello (not checked, 0 of 1 point)",
+            "? search (not checked, 0 of 1 point)",
             "2 tests not checked",
         ],
     );
@@ -149,7 +149,7 @@ fn a_program_is_tested_with_its_own_scenarios_and_a_search() {
     );
     fs::write(
         folder.0.join("c.py"),
-        "def scenario_a():\n    at(1, 'P9', 'broadcast', 'a')\n",
+        "def scenario_a():\n    at(1, 'P9', 'broadcast', 'a')\ndef always_fine(processes):\n    return True\n",
     )
     .expect("it is writable");
     assert_contains(

@@ -1,9 +1,12 @@
-//! The released form of a program's test results, in which a test that has checked no rule is a
-//! passed one with a note.
+//! The released form of a program's test results, in which a test that has left a rule unchecked is
+//! a failed one.
 
-use lightcone_grading::{self as current, FailingRun, InputError, NOT_CHECKED_NOTE};
+use lightcone_grading::{self as current, FailingRun, InputError};
 use lightcone_spec::ProgramError;
 use serde::{Deserialize, Serialize};
+
+/// Starts the explanation of a test that has left a rule unchecked.
+const NOT_CHECKED: &str = "Not checked. ";
 
 /// The results so far, in the order of the tests.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -29,8 +32,8 @@ pub enum TestStatus {
     Passed {
         notes: Vec<String>,
     },
-    /// There is no run if the program does not load, lacks an operation, or fails by not violating
-    /// a rule.
+    /// There is no run if the program does not load, lacks an operation, fails by not violating a
+    /// rule, or leaves one unchecked.
     Failed {
         explain: String,
         run: Option<Box<FailingRun>>,
@@ -42,10 +45,10 @@ impl TestStatus {
         match status {
             current::TestStatus::Pending => TestStatus::Pending,
             current::TestStatus::Passed { notes } => TestStatus::Passed { notes },
-            current::TestStatus::Unchecked { mut notes } => {
-                notes.insert(0, NOT_CHECKED_NOTE.into());
-                TestStatus::Passed { notes }
-            }
+            current::TestStatus::Unchecked { notes } => TestStatus::Failed {
+                explain: format!("{NOT_CHECKED}{}", notes.join(" ")),
+                run: None,
+            },
             current::TestStatus::Failed { explain, run } => TestStatus::Failed { explain, run },
         }
     }
@@ -53,13 +56,13 @@ impl TestStatus {
     fn into_current(self) -> current::TestStatus {
         match self {
             TestStatus::Pending => current::TestStatus::Pending,
-            // Users may have stored this form, which has nothing else to go by.
-            TestStatus::Passed { mut notes } if notes.iter().any(|n| n == NOT_CHECKED_NOTE) => {
-                notes.retain(|note| note != NOT_CHECKED_NOTE);
-                current::TestStatus::Unchecked { notes }
-            }
             TestStatus::Passed { notes } => current::TestStatus::Passed { notes },
-            TestStatus::Failed { explain, run } => current::TestStatus::Failed { explain, run },
+            TestStatus::Failed { explain, run } => match explain.strip_prefix(NOT_CHECKED) {
+                Some(note) => current::TestStatus::Unchecked {
+                    notes: vec![note.into()],
+                },
+                None => current::TestStatus::Failed { explain, run },
+            },
         }
     }
 }
@@ -87,8 +90,7 @@ impl TestResult {
         }
     }
 
-    /// Whether it earns its points. Show a tick only if it is not also
-    /// [unchecked](TestResult::is_unchecked).
+    /// Whether it earns its points.
     pub fn passed(&self) -> bool {
         self.to_current().passed()
     }

@@ -4,7 +4,6 @@ use lightcone_core::diagram::{self, Axis, DetailLevel, DetailRequest, DiagramInd
 use lightcone_core::diagram::{DiagramView, FigurePreset, FigureRequest, FigureSize, Framing};
 use lightcone_core::engine::{Run, story::Story};
 use lightcone_core::export::ExportFormat;
-use lightcone_core::grading::{TestReport, TestStatus};
 use lightcone_diagram as current;
 use std::sync::Arc;
 
@@ -69,20 +68,4 @@ fn every_released_format_is_the_current_one_of_its_name() {
         assert_eq!(format!("{:?}", current.unwrap()), format!("{format:?}"));
         assert_eq!(ExportFormat::of_ending(format.ending()), Some(format));
     }
-}
-
-#[test]
-fn a_stored_report_still_tells_which_tests_checked_no_rule() {
-    let note = "No rule was checked, so this only shows that no handler raised an exception.";
-    let test = |notes: &[&str]| {
-        serde_json::json!({
-            "name": "a", "description": "", "max_points": 1.0, "runs": 1, "max_runs": 1,
-            "status": {"Passed": {"notes": notes}},
-        })
-    };
-    let stored = serde_json::json!({"tests": [test(&[note]), test(&["Another note."])]});
-    let report: TestReport = serde_json::from_value(stored).unwrap();
-    assert!(matches!(report.tests[0].status, TestStatus::Passed { .. }));
-    assert_eq!(report.summary(), "1 of 2 tests passed, 1 not checked");
-    assert_eq!(report.points(), 2.0);
 }

@@ -192,8 +192,13 @@ fn grade_program(
     );
 
     let unchecked = report.tests.iter().find(|test| test.is_unchecked());
-    let unchecked =
-        unchecked.map(|test| format!("the test {} was not checked against any rule", test.name));
+    let unchecked = unchecked.map(|test| {
+        format!(
+            "the test {} earns no points. {}",
+            test.name,
+            test.notes()[0]
+        )
+    });
     Ok(Grade {
         row,
         problem: outcome.problem.or(unchecked),

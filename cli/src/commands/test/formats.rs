@@ -26,7 +26,7 @@ fn test_json(test: &TestResult, site: Option<&str>) -> String {
     let mut object = JsonObject::new();
     object
         .text("name", &test.name)
-        .bool("passed", test.passed() && !test.is_unchecked());
+        .bool("passed", test.passed());
     if test.is_unchecked() {
         object.text("status", Verdict::of(test).label());
     }
@@ -45,7 +45,7 @@ fn test_json(test: &TestResult, site: Option<&str>) -> String {
         object
             .text("rule", &run.rule)
             .list("story", run.story.iter().map(|sentence| quote(sentence)));
-        object.raw("scenario", &run.public_scenario);
+        object.raw("scenario", &run.public_scenario.json_line());
     }
     if let Some(link) = link(test, site) {
         object.text("link", &link);
@@ -96,22 +96,13 @@ pub(super) fn gradescope(report: &TestReport, site: Option<&str>) -> String {
 pub(super) fn junit(report: &TestReport, program: &str, site: Option<&str>) -> String {
     let suite = escape(program);
     let failures = report.tests.iter().filter(|test| !test.passed()).count();
-    let skipped = match report
-        .tests
-        .iter()
-        .filter(|test| test.is_unchecked())
-        .count()
-    {
-        0 => String::new(),
-        count => format!(" skipped=\"{count}\""),
-    };
     let counts = format!(
         "tests=\"{}\" failures=\"{failures}\" errors=\"0\"",
         report.tests.len()
     );
     let mut xml = format!(
         "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites {counts}>\n  <testsuite \
-         name=\"{suite}\" {counts}{skipped}>\n"
+         name=\"{suite}\" {counts}>\n"
     );
     for test in &report.tests {
         let text = escape(&details(test, site));
@@ -124,7 +115,7 @@ pub(super) fn junit(report: &TestReport, program: &str, site: Option<&str>) -> S
                 )
             }
             TestStatus::Unchecked { .. } => {
-                format!("<skipped message=\"not checked\">{text}</skipped>")
+                format!("<failure type=\"not-checked\" message=\"not checked\">{text}</failure>")
             }
             _ if text.is_empty() => String::new(),
             _ => format!("<system-out>{text}</system-out>"),

@@ -81,7 +81,8 @@ impl StateCheck<Python> for ProgramRuleCheck {
                 .iter()
                 .all(|assumption| !assumption.is_fault)
         {
-            self.broken_assumptions.extend(self.faults.observe(cx, processes, id));
+            self.broken_assumptions
+                .extend(self.faults.observe(cx, processes, id));
         }
         let Settings {
             lab, environment, ..

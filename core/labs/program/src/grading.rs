@@ -1,6 +1,6 @@
 //! Lists a program's tests, and writes the tests file that a student may see.
 
-use crate::description::{Scenario, TestOptions};
+use crate::description::{Description, Scenario, TestOptions};
 use crate::load::loaded_program;
 use crate::load::tests_file::describe_tests;
 use crate::recorded_verdict::{RecordedVerdict, extend_fingerprint, initial_fingerprint};
@@ -32,17 +32,50 @@ fn test_case(scenario: &Scenario, builtin: Result<&'static BuiltinScenario, Stri
 /// The tests of a tests file without a program. Each has `reason` in place of its scenario.
 pub fn outline_tests(tests: &str, reason: &str) -> Result<Vec<TestCase>, ProgramError> {
     let (_, description) = describe_tests(tests, "[]".into())?;
-    if !description.has_scenarios {
-        return Err(ProgramError {
-            line: 1,
-            message: "there are no tests; each is a function named scenario_…".into(),
-        });
-    }
+    check_can_judge(&description)?;
     Ok(description
         .scenarios
         .iter()
         .map(|scenario| test_case(scenario, Err(reason.into())))
         .collect())
+}
+
+/// Refuses tests whose marks would mean nothing. Such a file still loads, since a saved run may
+/// hold it.
+fn check_can_judge(tests: &Description) -> Result<(), ProgramError> {
+    let refuse = |line, message: &str| {
+        Err(ProgramError {
+            line,
+            message: message.into(),
+        })
+    };
+    if !tests.has_scenarios {
+        return refuse(1, "there are no tests; each is a function named scenario_…");
+    }
+    if tests.safety.is_empty() && tests.liveness.is_empty() && tests.history.is_none() {
+        return refuse(
+            1,
+            "there is no rule, so any program would pass; add a function named always_… or \
+             finally_…",
+        );
+    }
+    match tests.scenarios.iter().find_map(line_with_event_id) {
+        Some(line) => refuse(
+            line,
+            "after_event() cannot be used in tests, because each program numbers its events \
+             differently; give a time, or let search() choose the moment",
+        ),
+        None => Ok(()),
+    }
+}
+
+/// The line of a scenario's first action that follows an event instead of a time.
+fn line_with_event_id(scenario: &Scenario) -> Option<u32> {
+    let (_, actions) = scenario.file.iter().find(|(key, _)| key == "acts")?;
+    let actions: Vec<serde_json::Value> = serde_json::from_str(actions).ok()?;
+    let mut actions = actions.iter().zip(&scenario.lines);
+    let (_, line) = actions.find(|(action, _)| action.get("after_event").is_some())?;
+    Some(*line)
 }
 
 /// One test for each scenario function of a loaded program, or of its tests file.

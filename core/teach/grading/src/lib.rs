@@ -10,7 +10,7 @@
 mod failure;
 mod report;
 
-pub use report::{FailingRun, NOT_CHECKED_NOTE, TestReport, TestResult, TestStatus, format_points};
+pub use report::{FailingRun, TestReport, TestResult, TestStatus, format_points};
 
 use lightcone_base::format::identifier_to_words;
 use lightcone_engine::Run;
@@ -19,15 +19,17 @@ use lightcone_engine::shrink::Shrinker;
 use lightcone_program::{
     NO_ERRORS, PYTHON, TestCase, TestOptions, error_in_tests, outline_tests, test_cases,
 };
-use lightcone_protocol::Lab;
+use lightcone_protocol::{Lab, UncheckedRule};
 use lightcone_scenario::Scenario;
-use lightcone_spec::ProgramError;
+use lightcone_spec::{LabSpec, ProgramError};
 use std::collections::VecDeque;
 
 /// The name of the test that searches, which a program without a tests file has.
 pub const SEARCH_TEST: &str = "search";
 const SEARCH_RUNS: u32 = 200;
 const DEFAULT_SHRINK_BUDGET: u32 = 300;
+const NO_RULE_NOTE: &str = "There is no rule, so this only shows that no handler raised an \
+                            exception. Add one named always_… or finally_…, or use a tests file.";
 
 /// Why there are no tests to run.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,20 +44,41 @@ pub enum InputError {
 /// How much the runs of a test have checked so far.
 #[derive(Default)]
 struct Coverage {
-    /// Whether no rule about the protocol has been checked.
-    lacks_rule: bool,
-    /// Sentences about what was and was not checked.
+    /// Why the test cannot pass: a sentence for each rule that was left out.
+    gaps: Vec<String>,
+    /// Sentences about the scope of the runs.
     notes: Vec<String>,
 }
 
 impl Coverage {
+    fn new(spec: &LabSpec) -> Coverage {
+        let mut coverage = Coverage::default();
+        // Every program has `NO_ERRORS`, which says nothing about the protocol.
+        if spec.rules.iter().all(|rule| rule.name == NO_ERRORS) {
+            coverage.gaps.push(NO_RULE_NOTE.into());
+        }
+        coverage
+    }
+
+    /// Keeps the gaps of the first run that has any.
+    fn add_run(&mut self, run: &Run) {
+        let describe = |unchecked: &UncheckedRule| {
+            let rule = identifier_to_words(unchecked.rule);
+            format!("The rule “{rule}” was not checked: {}.", unchecked.reason)
+        };
+        if self.gaps.is_empty() {
+            self.gaps.extend(run.unchecked_rules().iter().map(describe));
+        }
+    }
+
     /// The status if no run fails.
     fn into_status(self) -> TestStatus {
-        let notes = self.notes;
-        if self.lacks_rule {
-            TestStatus::Unchecked { notes }
+        if self.gaps.is_empty() {
+            TestStatus::Passed { notes: self.notes }
         } else {
-            TestStatus::Passed { notes }
+            TestStatus::Unchecked {
+                notes: [self.gaps, self.notes].concat(),
+            }
         }
     }
 }
@@ -91,7 +114,7 @@ pub struct TestRunner {
     shrink_budget: u32,
 }
 
-/// Lists the tests of a tests file, all pending.
+/// Lists the tests of a tests file, all pending. Refuses tests that cannot judge a program.
 pub fn list_tests(tests: &str) -> Result<TestReport, ProgramError> {
     Ok(TestReport {
         tests: outline_tests(tests, "")?
@@ -108,19 +131,6 @@ fn load_failure(error: &ProgramError) -> String {
         "."
     };
     format!("The program does not load: {error}{full_stop}")
-}
-
-/// Whether a run checked any rule. [`NO_ERRORS`] does not count, since every program has that rule
-/// and it says nothing about the protocol.
-fn has_checked_rule(run: &Run) -> bool {
-    let unchecked = run.unchecked_rules();
-    let mut rules = run.scenario().lab.spec().rules.iter();
-    rules.any(|rule| {
-        rule.name != NO_ERRORS
-            && unchecked
-                .iter()
-                .all(|unchecked| unchecked.rule != rule.name)
-    })
 }
 
 fn pending_result(case: &TestCase) -> TestResult {
@@ -150,7 +160,7 @@ fn task_for(case: &TestCase, lab: Option<&'static dyn Lab>) -> Task {
             scenario: Scenario::parse(&builtin.json(), &[lab])
                 .expect("loading has checked the scenario"),
             options: case.options.clone(),
-            coverage: Coverage::default(),
+            coverage: Coverage::new(lab.spec()),
         },
         (scenario, _) => Task::Finish(TestStatus::Failed {
             explain: scenario.clone().err().unwrap_or_default(),
@@ -175,10 +185,11 @@ impl TestRunner {
             (Err(error), Some(tests)) => {
                 outline_tests(tests, &load_failure(error)).map_err(InputError::Tests)?
             }
-            (Ok(lab), Some(tests)) if test_cases(*lab).is_empty() => {
-                outline_tests(tests, "").map_err(InputError::Tests)?
+            (Ok(lab), Some(tests)) => {
+                list_tests(tests).map_err(InputError::Tests)?;
+                test_cases(*lab)
             }
-            (Ok(lab), _) => test_cases(*lab),
+            (Ok(lab), None) => test_cases(*lab),
         };
 
         let task = |case: &TestCase| task_for(case, loaded.as_ref().ok().copied());
@@ -197,14 +208,10 @@ impl TestRunner {
 
     fn add_search(&mut self, lab: &'static dyn Lab) {
         let search = Box::new(Search::new(Scenario::empty(lab)));
-        let mut coverage = Coverage {
-            lacks_rule: lab.spec().rules.iter().all(|rule| rule.name == NO_ERRORS),
+        let coverage = Coverage {
             notes: explore::describe_search_scope(lab.spec()),
+            ..Coverage::new(lab.spec())
         };
-        if coverage.lacks_rule {
-            let advice = "Add a rule named always_… or finally_…, or use a tests file.";
-            coverage.notes.insert(0, advice.into());
-        }
         self.tasks.push_back(Task::Search {
             search,
             batch: Vec::new(),
@@ -358,24 +365,15 @@ impl CurrentTest<'_> {
             return self.shrink(&unsettled, run);
         }
 
-        // The notes describe only the scenario itself, but any run that counts may check a rule.
-        if !is_variation && options.violated_rules.is_empty() {
-            let note = |unchecked: lightcone_protocol::UncheckedRule| {
-                format!(
-                    "The rule “{}” was not checked: {}.",
-                    identifier_to_words(unchecked.rule),
-                    unchecked.reason
-                )
-            };
-            coverage.lacks_rule = true;
-            let notes = &mut coverage.notes;
-            notes.extend(run.unchecked_rules().into_iter().map(note));
-            if let Some(assumption) = run.broken_assumptions().first() {
-                notes.push(assumption.explain.clone());
-            }
+        // The expected violation is all that such a test asks for.
+        if !options.violated_rules.is_empty() {
+            return Task::Finish(TestStatus::Passed { notes: Vec::new() });
         }
-        if !is_ignored && has_checked_rule(&run) {
-            coverage.lacks_rule = false;
+        if !is_ignored {
+            coverage.add_run(&run);
+        }
+        if !is_variation && let Some(assumption) = run.broken_assumptions().first() {
+            coverage.notes.push(assumption.explain.clone());
         }
 
         if self.result.runs >= self.result.max_runs {

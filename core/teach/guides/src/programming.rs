@@ -69,11 +69,13 @@ fn describe_failures(report: &TestReport) -> String {
         failed.len(),
         names.join(", ")
     );
-    match failed.first().map(|test| &test.status) {
-        Some(TestStatus::Failed { explain, .. }) if failed.len() == 1 => {
-            format!("{summary} {explain}")
-        }
-        Some(TestStatus::Failed { explain, .. }) => format!("{summary} In {}: {explain}", names[0]),
-        _ => summary,
+    let reason = match &failed[0].status {
+        TestStatus::Failed { explain, .. } => explain.clone(),
+        _ => failed[0].notes().join(" "),
+    };
+    if failed.len() == 1 {
+        format!("{summary} {reason}")
+    } else {
+        format!("{summary} In {}: {reason}", names[0])
     }
 }

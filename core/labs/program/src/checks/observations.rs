@@ -31,7 +31,12 @@ pub(crate) struct Observer {
 }
 
 impl Observer {
-    pub(crate) fn observe(&mut self, cx: &CheckContext<'_, Python>, processes: &[ProcessView<'_, Python>], record: &Record) {
+    pub(crate) fn observe(
+        &mut self,
+        cx: &CheckContext<'_, Python>,
+        processes: &[ProcessView<'_, Python>],
+        record: &Record,
+    ) {
         let description = cx.ctx.setup.lab.description;
         if record.kind == RecordKind::Send && description.observes("message_count") {
             for message in record.sent_messages() {
@@ -96,9 +101,7 @@ impl Observer {
             RecordKind::Pause => (record.node, &[("pause", false)]),
             RecordKind::Resume => (record.node, &[("pause", true)]),
             // A message that is lost with its receiver is no separate fault.
-            RecordKind::Drop
-                if drop_reason(record) != DropReason::Crashed =>
-            {
+            RecordKind::Drop if drop_reason(record) != DropReason::Crashed => {
                 (message().to, &[("loss", false)])
             }
             RecordKind::Timeout if is_forced => (record.node, &[("timeout", false)]),
