@@ -15,8 +15,8 @@ pub mod report {
 
 pub mod sheet {
     pub use lightcone_exercises::sheet::{
-        ClassSheets, POINTS_MAX, Roster, RosterColumns, SheetSpec, Student, TASKS_MAX, Task,
-        TaskSource, decode_class_list, parse_students,
+        ClassSheets, EarlierSeeds, POINTS_MAX, Roster, RosterColumns, SheetSpec, Student,
+        TASKS_MAX, Task, TaskSource, decode_class_list, parse_students,
     };
 }
 

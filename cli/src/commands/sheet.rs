@@ -34,8 +34,10 @@ const ANSWER_KEY_FORMATS: &[(&str, Exporter)] = &[
   lightcone sheet week3.json --names class.csv -o sheets.pdf --answers key.pdf
 
 A sheet file:
-  {"format": "lightcone-sheet/1", "title": "Week 3", "text": "Due on Friday.",
-   "tasks": [{"lab": "LAB", "kind": "cut", "level": 2, "points": 6}]}"#)]
+  {"format": "lightcone-sheet/2", "title": "Week 3", "text": "Due on Friday.", "seed": SECRET,
+   "tasks": [{"lab": "LAB", "kind": "cut", "level": 2, "points": 6}]}
+
+SECRET is a long random number. Whoever knows it can make the key."#)]
 pub(crate) struct Options {
     /// A sheet file with the heading and the tasks, or - for standard input
     file: PathBuf,
@@ -115,17 +117,17 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     }
     warn_about(&list_name, roster.summary.iter().chain(&roster.warnings));
 
-    let is_guessable = spec.seed == SheetSpec::default().seed;
+    if roster.students.len() > 1 {
+        let tasks = spec.tasks.iter().zip(1..);
+        let warnings = tasks.filter_map(|(task, n)| Some(format!("task {n}: {}", task.warning()?)));
+        warn_about(&file.to_string_lossy(), warnings);
+    }
+
     let mut sheets =
         ClassSheets::new(spec, &lightcone_labs::all().collect::<Vec<_>>()).in_file(file)?;
     while sheets.generate_next().in_file(file)? {}
     for (path, write) in paths.iter().flatten().zip(exporters) {
         write_file(path, &write(&sheets))?;
-    }
-
-    if is_guessable {
-        let warning = "without a secret “seed”, students can generate the key themselves";
-        warn_about(&file.to_string_lossy(), [warning]);
     }
     Ok(())
 }

@@ -179,7 +179,7 @@ fn a_sheet_file_gives_a_class_its_sheets_and_one_key() {
     let sheet_file = |task: &str| {
         temp_file(
             "plan.json",
-            &format!(r#"{{"format":"lightcone-sheet/1","tasks":[{{{task}}}]}}"#),
+            &format!(r#"{{"format":"lightcone-sheet/2","seed":5,"tasks":[{{{task}}}]}}"#),
         )
     };
     let names = temp_file(
@@ -200,7 +200,6 @@ fn a_sheet_file_gives_a_class_its_sheets_and_one_key() {
         ])
     };
     let output = make(r#""lab":"mesi","kind":"states","points":10"#);
-    assert!(String::from_utf8_lossy(&output.stderr).contains("students can generate the key"));
     assert!(output.status.success(), "{}", stderr(&output));
     for (task, expected) in [
         (
@@ -284,7 +283,7 @@ fn a_gradebook_gives_its_names_and_says_which_columns_were_used() {
 fn sheets_and_their_key_go_to_standard_output() {
     let sheet = temp_file(
         "piped.json",
-        r#"{"format":"lightcone-sheet/1","tasks":[{"lab":"mesi","kind":"states"}]}"#,
+        r#"{"format":"lightcone-sheet/2","seed":5,"tasks":[{"lab":"mesi","kind":"states"}]}"#,
     );
     for (option, name) in [("-o", "piped.pdf"), ("--answers", "piped.csv")] {
         let file = temp_file(name, "");

@@ -7,7 +7,7 @@ mod roster;
 mod spec;
 mod xhtml;
 
-pub use roster::{Roster, RosterColumns, Student, decode_class_list, parse_students};
+pub use roster::{EarlierSeeds, Roster, RosterColumns, Student, decode_class_list, parse_students};
 pub use spec::{POINTS_MAX, SheetSpec, TASKS_MAX, Task, TaskSource};
 
 use super::print::write_name_line;
@@ -75,6 +75,15 @@ impl ClassSheets {
     /// # Errors
     /// Names the task or the line of the names that is wrong.
     pub fn new(spec: SheetSpec, labs: &[&'static dyn Lab]) -> Result<ClassSheets, String> {
+        for (i, task) in spec.tasks.iter().enumerate() {
+            if let Some(earlier) = spec.tasks[..i].iter().position(|other| other.id == task.id) {
+                return Err(format!(
+                    "task {}: it would repeat task {}; give it an \"id\" of its own, such as {0}",
+                    i + 1,
+                    earlier + 1
+                ));
+            }
+        }
         let generator = |(task, number)| {
             TaskGenerator::new(task, labs).map_err(|error| format!("task {number}: {error}"))
         };
@@ -118,7 +127,7 @@ impl ClassSheets {
         let mut variants = Vec::new();
         for ((task, generator), number) in self.spec.tasks.iter().zip(&self.generators).zip(1..) {
             let seed =
-                random_u64(self.spec.seed, Purpose::Explore, number, 0, student.seed) % SEED_LIMIT;
+                random_u64(self.spec.seed, Purpose::Explore, task.id, 0, student.seed) % SEED_LIMIT;
             let params = ExerciseParams {
                 kind: task.kind,
                 level: task.level,

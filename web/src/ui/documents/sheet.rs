@@ -17,7 +17,6 @@ use lightcone_model::features::documents::ExerciseCommand;
 use lightcone_model::features::memory_trace::FileId;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::platform::FigureFile;
-use lightcone_model::persistence::outgoing::json_has_tests;
 use lightcone_model::persistence::work::{Item, Kind, NOT_SAVED_WARNING, Version, WorkStore};
 use std::cell::Cell;
 use std::rc::Rc;
@@ -113,9 +112,9 @@ impl SheetDialog {
         spec: SheetSpec,
         can_undo: bool,
     ) -> Result<(), String> {
-        // Never store what could not be read back.
+        // Continue with what is read back: an older sheet gets its seeds fixed when it is stored.
         let json = spec.to_json();
-        SheetSpec::parse(&json).map_err(|error| error.to_string())?;
+        let spec = SheetSpec::parse(&json).map_err(|error| error.to_string())?;
 
         if spec.names != self.spec.names {
             self.file_notes.clear();
@@ -183,7 +182,7 @@ impl SheetDialog {
                 .map_or(Ok(()), |spec| self.set_spec(ctx, spec, false))?,
             Msg::StartAnother => {
                 let mut next = self.spec.clone();
-                next.seed = form::secret_seed();
+                form::choose_new_seed(&mut next);
                 if let Some(opened) = self.opened_spec.take() {
                     self.set_spec(ctx, opened, false)?;
                 }
@@ -265,11 +264,6 @@ impl Component for SheetDialog {
             None
         };
         let buttons = render_buttons(saving, self.undo_spec.is_some(), &on_message);
-        let has_tests = self
-            .spec
-            .tasks
-            .iter()
-            .any(|task| matches!(&task.source, TaskSource::Run(json) if json_has_tests(json)));
         let on_close = ctx
             .props()
             .on_command
@@ -290,11 +284,6 @@ impl Component for SheetDialog {
                     &ctx.props().model,
                     &on_message,
                 ) }
-                if has_tests {
-                    <p class="contents">
-                        { "The sheet's JSON file contains your program and its tests file." }
-                    </p>
-                }
             </DocumentEditor>
         }
     }

@@ -1,21 +1,22 @@
 //! Reads a class list: typed, pasted from a spreadsheet, or exported from a learning platform.
 //!
-//! Lecturers keep printed keys, so a list keeps the seeds that [`StudentLine`] gives it unless they
-//! are clearly not meant as seeds.
-//!
 //! A *table* has columns, which are read by their headers. A *plain list* has one student per line.
-//! A student's *seed* determines their sheet. *Data* is a number or an email address, which can be
-//! neither a name nor a usual header. An *entry* is a student with their line, counted from 1.
+//! A student's *identity* is the best that the list has of a seed, a student number, an address and
+//! a name. It alone gives their *seed*, which determines their sheet. *Data* is a number or an email
+//! address, which can be neither a name nor a usual header.
 
-mod code_pages;
 mod file;
 mod header_row;
 mod headers;
+mod migrations;
+#[cfg(test)]
+mod migrations_tests;
 mod table;
 #[cfg(test)]
 mod tests;
 
 pub use file::decode_class_list;
+pub use migrations::EarlierSeeds;
 
 use header_row::{TABLE_COLUMNS_MIN, numbered_headers};
 use lightcone_base::random::{Purpose, random_u64};
@@ -36,6 +37,20 @@ pub struct Student {
     /// The name to print. Empty if the student is to write it on the sheet.
     pub name: String,
     pub seed: u64,
+}
+
+/// A student as the list has them.
+struct Entry {
+    /// Counted from 1.
+    line: usize,
+    name: String,
+    identity: String,
+}
+
+impl Entry {
+    fn seed(&self) -> Result<u64, String> {
+        seed_from_identity(&self.identity).map_err(|error| format!("line {}: {error}", self.line))
+    }
 }
 
 /// The columns that the lecturer has chosen, by header. The others are chosen automatically.
@@ -71,40 +86,54 @@ impl Roster {
     /// # Errors
     /// Names the line that is wrong, or the chosen column that is missing.
     pub fn read(list: &str, selected: &RosterColumns) -> Result<Roster, String> {
+        Roster::read_keeping(list, selected, &EarlierSeeds::default())
+    }
+
+    pub(super) fn read_keeping(
+        list: &str,
+        selected: &RosterColumns,
+        earlier: &EarlierSeeds,
+    ) -> Result<Roster, String> {
         let list = normalise_lines(list);
         let mut roster = Roster::default();
-        let entries = match RosterTable::find(&list, selected)? {
-            Some(table) if table.is_plain() && *selected == RosterColumns::default() => {
+        let entries = roster.read_entries(&list, selected)?;
+        let seeds = earlier.seeds(&list, selected, &entries, &mut roster)?;
+        roster.add_students(entries, seeds)?;
+        Ok(roster)
+    }
+
+    /// Finds the students, and notes how they were read.
+    fn read_entries(&mut self, list: &str, selected: &RosterColumns) -> Result<Vec<Entry>, String> {
+        Ok(match RosterTable::find(list, selected)? {
+            Some(table) if table.is_plain(selected) => {
                 let line = table.header_line();
-                roster.summary = table
+                self.summary = table
                     .has_title()
                     .then(|| format!("the list starts after the header in line {line}"));
-                parse_plain_list(&list, line, &mut roster.warnings)?
+                parse_plain_list(list, line, &mut self.warnings)?
             }
-            Some(table) => table.students(selected, &mut roster)?,
+            Some(table) => table.entries(selected, self)?,
             None => {
-                let mut entries = parse_plain_list(&list, 0, &mut roster.warnings)?;
-                match first_line_without_data(&list) {
+                let mut entries = parse_plain_list(list, 0, &mut self.warnings)?;
+                match first_line_without_data(list) {
                     Some((line, text)) if is_title(&text, line, &entries) => {
-                        entries.retain(|(other, _)| *other != line);
-                        roster.summary =
+                        entries.retain(|entry| entry.line != line);
+                        self.summary =
                             Some(format!("the list starts after the title in line {line}"));
                     }
-                    Some((line, text)) => roster.warnings.push(format!(
+                    Some((line, text)) => self.warnings.push(format!(
                         "line {line}: “{text}” gets a sheet; if it is a title or a header, delete \
                          it"
                     )),
                     None => {}
                 }
-                let headers = numbered_headers(&list);
+                let headers = numbered_headers(list);
                 if headers.len() >= TABLE_COLUMNS_MIN {
-                    roster.headers = headers;
+                    self.headers = headers;
                 }
                 entries
             }
-        };
-        roster.add_students(entries)?;
-        Ok(roster)
+        })
     }
 
     /// The columns to choose from when [`Roster::read`] fails, since other columns may work.
@@ -121,33 +150,31 @@ impl Roster {
         }
     }
 
-    /// Adds students, each with their line.
-    fn add_students(&mut self, entries: Vec<(usize, Student)>) -> Result<(), String> {
+    fn add_students(&mut self, entries: Vec<Entry>, seeds: Vec<u64>) -> Result<(), String> {
         let mut listed = BTreeSet::new();
         let mut first_with_seed = BTreeMap::new();
         let mut seed_warnings = Vec::new();
-        for (line, student) in entries {
-            let Student { name, seed } = &student;
+        for (Entry { line, name, .. }, seed) in entries.into_iter().zip(seeds) {
             if self.students.len() == STUDENTS_MAX {
                 return Err(format!(
                     "line {line}: the list can have at most {STUDENTS_MAX} names"
                 ));
             }
             if !name.is_empty() {
-                if !listed.insert((name.clone(), *seed)) {
+                if !listed.insert((name.clone(), seed)) {
                     return Err(format!(
                         "line {line}: {name} is listed twice; give each a different seed"
                     ));
                 }
-                let first = first_with_seed.entry(*seed).or_insert_with(|| name.clone());
-                if first != name {
+                let first = first_with_seed.entry(seed).or_insert_with(|| name.clone());
+                if *first != name {
                     seed_warnings.push(format!(
                         "line {line}: {first} and {name} have the same seed, so they get the same \
                          sheet"
                     ));
                 }
             }
-            self.students.push(student);
+            self.students.push(Student { name, seed });
         }
 
         if let Some(first) = seed_warnings.first() {
@@ -233,13 +260,16 @@ impl StudentLine {
         Some(date)
     }
 
-    /// The student's seed. If the line has no number, the seed is a hash of its text, so that
-    /// editing the list changes nobody else's sheet.
-    fn seed(&self) -> Result<u64, String> {
-        self.seed_index.map_or_else(
-            || Ok(seed_from_text(&self.cells.join(", "))),
-            |i| parse_seed(&self.cells[i]),
-        )
+    fn identity(&self) -> String {
+        if let Some(i) = self.seed_index {
+            return self.cells[i].clone();
+        }
+        let mut words = self
+            .cells
+            .iter()
+            .flat_map(|cell| cell.split([' ', '<', '>']));
+        let address = words.find(|word| is_email(word));
+        address.map_or_else(|| self.name(), str::to_lowercase)
     }
 
     /// The name to print. It omits numbers and addresses, unless an address is all there is.
@@ -260,7 +290,7 @@ fn parse_plain_list(
     list: &str,
     skipped: usize,
     warnings: &mut Vec<String>,
-) -> Result<Vec<(usize, Student)>, String> {
+) -> Result<Vec<Entry>, String> {
     let mut entries = Vec::new();
     let mut date_warning = None;
     for (text, number) in list.lines().zip(1..).skip(skipped) {
@@ -284,8 +314,11 @@ fn parse_plain_list(
             && !headers::is_summary_row(&name)
             && !(entries.is_empty() && is_header())
         {
-            let seed = line.seed().map_err(locate)?;
-            entries.push((number, Student { name, seed }));
+            entries.push(Entry {
+                line: number,
+                name,
+                identity: line.identity(),
+            });
         }
     }
     warnings.extend(date_warning);
@@ -293,11 +326,11 @@ fn parse_plain_list(
 }
 
 /// Whether the text in `line` reads like a title, unlike the names in the other lines.
-fn is_title(text: &str, line: usize, entries: &[(usize, Student)]) -> bool {
+fn is_title(text: &str, line: usize, entries: &[Entry]) -> bool {
     headers::is_label(text)
         && entries
             .iter()
-            .all(|(other, student)| *other == line || !headers::is_label(&student.name))
+            .all(|entry| entry.line == line || !headers::is_label(&entry.name))
 }
 
 /// The number and text of the first line, if only that has neither a number nor an address. It may
@@ -317,6 +350,20 @@ fn first_line_without_data(list: &str) -> Option<(usize, String)> {
     let others_have_data: Vec<bool> = lines.map(|(line, ..)| has_data(&line)).collect();
     let is_exception = others_have_data.len() > 1 && !others_have_data.contains(&false);
     is_exception.then(|| (number, first.name()))
+}
+
+/// A whole number is its own seed, and any other identity is hashed.
+fn seed_from_identity(text: &str) -> Result<u64, String> {
+    // A number such as 1,2E+11 has lost digits in a spreadsheet, while 12-345-678 is an id like any
+    // text.
+    if is_number(text) && (text.contains('E') || !text[1..].contains('-')) {
+        let whole = [".0", ".00", ",0", ",00"]
+            .iter()
+            .find_map(|zeros| text.strip_suffix(zeros));
+        return parse_seed(whole.unwrap_or(text));
+    }
+    let digits = text.replace(char::is_whitespace, "");
+    Ok(digits.parse().unwrap_or_else(|_| seed_from_text(text)))
 }
 
 /// Hashes a text to a seed of at most eight digits.

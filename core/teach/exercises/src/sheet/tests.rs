@@ -1,7 +1,7 @@
 use super::*;
 use lightcone_labs::LABS;
 
-const SHEET_JSON: &str = r#"{"format": "lightcone-sheet/1", "title": "A/B <i>", "text": "{1:SA:=x} & more", "duplex": true,
+const SHEET_JSON: &str = r#"{"format": "lightcone-sheet/2", "seed": 5, "title": "A/B <i>", "text": "{1:SA:=x} & more", "duplex": true,
     "tasks": [{"lab": "vector-clocks", "kind": "clocks", "points": 12}, {"lab": "vector-clocks", "kind": "relation"}]}"#;
 
 fn generate_sheets(names: &str) -> ClassSheets {
@@ -71,7 +71,7 @@ fn moodle_gets_the_answers_of_the_key_and_no_markup_from_the_text() {
 }
 
 fn cut_sheets() -> ClassSheets {
-    let file = r#"{"format": "lightcone-sheet/1", "names": ["Ada, 7654321", "Bob, 7654322"],
+    let file = r#"{"format": "lightcone-sheet/1", "seed": 0, "names": ["Ada, 7654321", "Bob, 7654322"],
         "tasks": [{"lab": "vector-clocks", "kind": "cut", "points": 9}, {"lab": "vector-clocks", "kind": "clocks"}]}"#;
     let mut sheets =
         ClassSheets::new(SheetSpec::parse(file).expect("a plan"), LABS).expect("a handout");
@@ -140,4 +140,42 @@ fn canvas_finds_the_gaps_every_spelling_and_the_points_but_no_student_number() {
             texts_between(response, "mapKey=\"", "\"")
         );
     }
+}
+
+/// Ada's answers to each task of a file, without the task's number and points.
+fn answers(format: u8, tasks: &[&str]) -> Result<Vec<Vec<String>>, String> {
+    let tasks = tasks.join(",").replace("LAB", r#""lab": "vector-clocks""#);
+    let file = format!(
+        r#"{{"format": "lightcone-sheet/{format}", "seed": 5, "names": ["Ada"], "tasks": [{tasks}]}}"#
+    );
+    // As in the page, the sheet is stored and read again.
+    let stored = SheetSpec::parse(&file).expect("a plan").to_json();
+    let mut sheets = ClassSheets::new(SheetSpec::parse(&stored).expect("a plan"), LABS)?;
+    sheets.generate_next()?;
+    Ok(Vec::from_iter(
+        sheets.key().rows.iter().map(|row| row[4..].to_vec()),
+    ))
+}
+
+#[test]
+fn a_task_keeps_its_exercises_when_another_is_inserted() {
+    let [clocks, cut] = [r#"{LAB, "kind": "clocks"}"#, r#"{LAB, "kind": "cut"}"#];
+    assert_eq!(
+        answers(2, &[clocks]).unwrap()[0],
+        answers(2, &[cut, clocks]).unwrap()[1]
+    );
+    // In the first format, a task's id was its position.
+    let first = r#"{LAB, "kind": "clocks", "id": 1}"#;
+    assert_eq!(
+        answers(1, &[clocks]).unwrap()[0],
+        answers(1, &[cut, first]).unwrap()[1]
+    );
+
+    let refused = answers(2, &[clocks, clocks]).unwrap_err();
+    assert!(
+        refused.starts_with("task 2: it would repeat task 1"),
+        "{refused}"
+    );
+    let alike = answers(2, &[clocks, first]).unwrap();
+    assert_ne!(alike[0], alike[1]);
 }

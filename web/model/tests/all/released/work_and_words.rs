@@ -38,7 +38,8 @@ fn every_item_is_read_whole() {
         assert_eq!(items, expected(STORAGE)["items"]);
 
         let sheet = saved(&tab.browser, Kind::Sheet)[0].body();
-        assert_eq!(SheetSpec::parse(&sheet).unwrap().to_json(), sheet);
+        let spec = SheetSpec::parse(&sheet).unwrap();
+        assert_eq!(SheetSpec::parse(&spec.to_json()), Ok(spec));
         tab.reload();
         let challenges = tab.page.challenge.model();
         assert!(

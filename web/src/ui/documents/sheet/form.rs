@@ -6,7 +6,7 @@ use crate::ui::documents::{button, select_field, text_area_field, text_input_fie
 use lightcone_base::format::{capitalised, pluralize};
 use lightcone_exercises::Level;
 use lightcone_exercises::sheet::{
-    POINTS_MAX, Roster, RosterColumns, SheetSpec, TASKS_MAX, Task, TaskSource,
+    EarlierSeeds, POINTS_MAX, Roster, RosterColumns, SheetSpec, TASKS_MAX, Task, TaskSource,
 };
 use lightcone_labs::LABS;
 use lightcone_model::Model;
@@ -58,7 +58,7 @@ pub(super) fn render_form(
 ) -> Html {
     let session = model.clone();
     let add = edit_callback(on_message, move |spec, _| {
-        spec.tasks.push(new_task(&session.get(), spec.tasks.len()))
+        spec.add_task(new_task(&session.get(), spec.tasks.len()))
     });
 
     let roster = spec.roster().ok();
@@ -123,7 +123,7 @@ pub(super) fn render_form(
                 { button(
                 "Generate other exercises",
                 false,
-                undoable_edit_callback(spec, on_message, |spec| spec.seed = secret_seed()),
+                undoable_edit_callback(spec, on_message, choose_new_seed),
             ) }
             </div>
             { checkbox("Add blank pages for double-sided printing", spec.duplex, duplex) }
@@ -241,6 +241,12 @@ pub(super) fn secret_seed() -> u64 {
     (js_sys::Math::random() * js_sys::Number::MAX_SAFE_INTEGER) as u64
 }
 
+/// Gives every student other exercises, so no earlier key is left to keep.
+pub(super) fn choose_new_seed(spec: &mut SheetSpec) {
+    spec.seed = secret_seed();
+    spec.earlier_seeds = EarlierSeeds::default();
+}
+
 /// A click handler for a change that can be undone.
 fn undoable_edit_callback(
     spec: &SheetSpec,
@@ -284,6 +290,9 @@ fn render_task(spec: &SheetSpec, i: usize, model: &Model, on_message: &Callback<
         <fieldset>
             <legend>{ format!("Task {}", i + 1) }</legend>
             { render_source_select(&task.source, i, model.clone(), on_message) }
+            if let Some(warning) = task.warning() {
+                <p role="status">{ format!("{}.", capitalised(warning)) }</p>
+            }
             <div class="document-row">
                 { select_field(
                     "Question type",

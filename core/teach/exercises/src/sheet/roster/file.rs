@@ -1,13 +1,11 @@
 //! Turns the file of a class list into text.
 
 use super::RosterColumns;
-use super::code_pages;
 use super::table::RosterTable;
 use crate::spreadsheet::{UncalculatedCell, Worksheet, is_office_file, read_with_formulas};
+use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use lightcone_base::decode::{DecodedText, decode};
 
-/// No Western name has this many accented letters in a row.
-const FOREIGN_RUN_BYTES: usize = 4;
 const GZIP_MAGIC: &[u8] = b"\x1f\x8b";
 
 /// The text of a class list that is a text file or a workbook.
@@ -34,22 +32,15 @@ pub fn decode_class_list(bytes: &[u8]) -> Result<DecodedText, String> {
     if decoded.notes.is_empty() || bytes.starts_with(GZIP_MAGIC) || is_mostly_utf8(bytes) {
         return Ok(decoded);
     }
-    match code_pages::detect(bytes) {
-        Some(encoding) => {
-            let note = format!(
-                "this file is not UTF-8 and was read as {}",
-                encoding.name().replace("windows", "Windows")
-            );
-            Ok(DecodedText {
-                text: encoding.decode_without_bom_handling(bytes).0.into(),
-                notes: vec![note],
-            })
-        }
-        None if has_foreign_script(bytes) => {
-            Err("the encoding of this file is unknown; save it as .xlsx or as “CSV UTF-8”".into())
-        }
-        None => Ok(decoded),
-    }
+    // Excel saves CSV in the system's code page, and does not say which.
+    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
+    detector.feed(bytes, true);
+    let encoding = detector.guess(None, Utf8Detection::Deny);
+    let name = encoding.name().replace("windows", "Windows");
+    Ok(DecodedText {
+        text: encoding.decode_without_bom_handling(bytes).0.into(),
+        notes: vec![format!("this file is not UTF-8 and was read as {name}")],
+    })
 }
 
 /// The first sheet with a header for the names, since a cover sheet may come first.
@@ -98,21 +89,4 @@ fn is_mostly_utf8(bytes: &[u8]) -> bool {
         .filter(|c| !c.is_ascii())
         .count();
     valid > bytes.utf8_chunks().map(|chunk| chunk.invalid().len()).sum()
-}
-
-/// Whether Windows-1252 would turn at least a quarter of the lines into nonsense.
-fn has_foreign_script(bytes: &[u8]) -> bool {
-    let lines: Vec<&[u8]> = bytes
-        .split(|byte| b"\r\n".contains(byte))
-        .filter(|line| !line.is_empty())
-        .collect();
-    let is_foreign = |run: &[u8]| {
-        run.iter()
-            .all(|&byte| !byte.is_ascii() && char::from(byte) != '\u{a0}')
-    };
-    4 * lines
-        .iter()
-        .filter(|line| line.windows(FOREIGN_RUN_BYTES).any(is_foreign))
-        .count()
-        >= lines.len()
 }

@@ -4,14 +4,15 @@
 //! [`column_role`]; *likely* roles come from [`likely_column_role`], which accepts more headers. An
 //! *id* column holds seeds or student numbers. A *label* is a heading or a footer among the rows.
 
-mod seeds;
+mod migrations;
 
 use super::header_row::{SplitList, header_position, split_at_header};
 use super::headers::{
-    ColumnRole, column_role, is_grade_header, is_label, is_summary_row, likely_column_role,
+    ColumnRole, column_role, is_grade_header, is_label, is_placeholder, is_summary_row,
+    likely_column_role,
 };
 use super::{
-    LEADING_ROWS, LINE_CHARS_MAX, Roster, RosterColumns, Student, StudentLine, is_email,
+    Entry, LEADING_ROWS, LINE_CHARS_MAX, Roster, RosterColumns, StudentLine, is_email,
     is_number_or_email,
 };
 use lightcone_base::table::CsvRow;
@@ -40,6 +41,11 @@ pub(super) struct RosterTable<'a> {
 
 pub(super) fn cell<'a>(row: &'a CsvRow<'_>, column: usize) -> &'a str {
     row.cells.get(column).map_or("", String::as_str)
+}
+
+/// Whether a cell is empty, or has only something like "-" or "n/a".
+fn is_missing(cell: &str) -> bool {
+    !cell.contains(char::is_alphanumeric) || is_placeholder(cell)
 }
 
 impl<'a> RosterTable<'a> {
@@ -121,7 +127,7 @@ impl<'a> RosterTable<'a> {
     }
 
     /// Whether the header only says what every line of a plain list has: a name and perhaps a seed.
-    pub(super) fn is_plain(&self) -> bool {
+    pub(super) fn is_plain(&self, selected: &RosterColumns) -> bool {
         let is_name = |role| matches!(role, ColumnRole::FullName | ColumnRole::Name);
         let fits = match self.roles[..] {
             [None] => self.likely_roles[0].is_some_and(is_name),
@@ -131,7 +137,7 @@ impl<'a> RosterTable<'a> {
             }
             _ => false,
         };
-        fits && !self.header.source.contains('|')
+        fits && !self.header.source.contains('|') && *selected == RosterColumns::default()
     }
 
     fn values(&self, column: usize) -> impl Iterator<Item = &str> {
@@ -264,9 +270,12 @@ impl<'a> RosterTable<'a> {
     }
 
     /// The columns with seeds or student numbers, the best one first.
-    fn id_columns(&self, selected: &RosterColumns) -> Vec<usize> {
-        // Use likely roles for the seeds only if the list needs them anyway: it has no known
-        // header, or they add to the name. Other lists keep the seeds derived from their names.
+    fn id_columns(&self, selected: &RosterColumns) -> Result<Vec<usize>, String> {
+        if let Some(header) = &selected.seed {
+            return Ok(vec![self.selected_column(header)?]);
+        }
+        // Use likely roles only if the list needs them anyway: it has no known header, or they add
+        // to the name. The seeds of the first format depend on this.
         let has_more_names =
             self.name_columns().len() > self.name_columns_by(&self.roles).len().max(1);
         let needs_likely_roles =
@@ -276,10 +285,10 @@ impl<'a> RosterTable<'a> {
         if needs_likely_roles {
             columns.extend(self.id_columns_by(&self.likely_roles));
         }
-        columns
+        Ok(columns)
     }
 
-    /// The column that tells namesakes apart.
+    /// The column with addresses or user names.
     fn login_column(&self) -> Option<usize> {
         let find = |roles, role| self.find_column(roles, role, |_| true);
         find(&self.roles, ColumnRole::Login)
@@ -303,55 +312,72 @@ impl<'a> RosterTable<'a> {
             .join(" and ")
     }
 
-    /// The students with their lines. Notes in `roster` how they were read.
-    pub(super) fn students(
+    fn selected_name_columns(&self, selected: &RosterColumns) -> Result<Vec<usize>, String> {
+        if selected.name.is_empty() {
+            return Ok(self.name_columns());
+        }
+        let headers = selected.name.iter();
+        headers.map(|header| self.selected_column(header)).collect()
+    }
+
+    /// The columns that can identify a student, the best one first. Row numbers, marks and groups
+    /// change during a term, so they never do.
+    fn identity_columns(&self, selected: &RosterColumns) -> Result<Vec<usize>, String> {
+        if let Some(header) = &selected.seed {
+            return Ok(vec![self.selected_column(header)?]);
+        }
+        let mut columns = self.id_columns_by(&self.likely_roles);
+        columns.retain(|&column| self.likely_roles[column] != Some(ColumnRole::Number));
+        columns.extend(self.login_column());
+        Ok(columns)
+    }
+
+    /// The students. Notes in `roster` how they were read.
+    pub(super) fn entries(
         &self,
         selected: &RosterColumns,
         roster: &mut Roster,
-    ) -> Result<Vec<(usize, Student)>, String> {
-        let mut names = selected
-            .name
-            .iter()
-            .map(|header| self.selected_column(header))
-            .collect::<Result<Vec<_>, _>>()?;
-        if names.is_empty() {
-            names = self.name_columns();
+    ) -> Result<Vec<Entry>, String> {
+        let names = self.selected_name_columns(selected)?;
+        let listed = self.student_rows(&names, self.id_columns(selected)?.first().copied())?;
+        let identities = self.identity_columns(selected)?;
+        let login = self.login_column();
+        let mut entries = Vec::new();
+        let mut sources = Vec::new();
+        for (row, name) in &listed {
+            let mut columns = identities.iter().copied();
+            let column = columns.find(|&column| !is_missing(cell(row, column)));
+            let identity = match column {
+                Some(column) if Some(column) == login => cell(row, column).to_lowercase(),
+                Some(column) => cell(row, column).into(),
+                None => name.clone(),
+            };
+            entries.push(Entry {
+                line: row.line,
+                name: name.clone(),
+                identity,
+            });
+            let source = column.map_or("the names".into(), |c| self.describe_columns(&[c]));
+            if !sources.contains(&source) {
+                sources.push(source);
+            }
         }
-        let ids = match &selected.seed {
-            Some(header) => vec![self.selected_column(header)?],
-            None => self.id_columns(selected),
-        };
-        let id = ids.first().copied();
-        let listed = self.student_rows(&names, id)?;
-        let seeds::Seeds {
-            values,
-            source,
-            warnings,
-        } = match selected.seed {
-            Some(_) => self.column_seeds(&listed, id)?,
-            None => self.automatic_seeds(&listed, &ids)?,
-        };
+
         let names = if names.is_empty() {
             "no names".into()
         } else {
             format!("names from {}", self.describe_columns(&names))
         };
-        let header = match self.header.line {
-            0 => "there is no header".into(),
-            line => format!("line {line} is the header"),
+        let mut summary = match self.header.line {
+            0 => format!("there is no header; using {names}"),
+            line => format!("line {line} is the header; using {names}"),
         };
-        let summary = format!(
-            "{header}; using {names}, and seeds from {source}{}",
-            self.describe_skipped(&listed)
-        );
+        if !sources.is_empty() {
+            summary += &format!(", and seeds from {}", sources.join(" or "));
+        }
         roster.headers = self.headers();
-        roster.summary = Some(summary);
-        roster.warnings.extend(warnings);
-        Ok(listed
-            .into_iter()
-            .zip(values)
-            .map(|((row, name), seed)| (row.line, Student { name, seed }))
-            .collect())
+        roster.summary = Some(summary + &self.describe_skipped(&listed));
+        Ok(entries)
     }
 
     /// The rows that are students, each with its name.

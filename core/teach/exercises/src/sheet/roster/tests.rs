@@ -1,6 +1,6 @@
 use super::*;
 
-fn format_roster(roster: &Roster) -> String {
+pub(super) fn format_roster(roster: &Roster) -> String {
     roster
         .students
         .iter()
@@ -51,7 +51,6 @@ fn further_languages_longer_headers_and_footers_are_understood() {
         "Timestamp,Email,Your name,What is your student number?\n1/1 9:00,b@x,Bo Li,501\n1/1 9:01,c@x,Cy Ng,502",
         "Primer apellido;Segundo apellido;Nombre;DNI\nLi;;Bo;501\n;Ng;Cy;502",
         "\"First name\":\"Last name\":\"ID number\":Institution\nBo:Li:501:U\nCy:Ng:502:U",
-        "Mtandao 2026,,\n,,\nJina,Ukoo,Namba\nBo,Li,501\nCy,Ng,502",
         "Name;Vorname;Matrikelnummer\nGruppe A\nLi;Bo;501\nGruppe B\nNg;Cy;502\nendHISsheet",
         "ID,Name\n501,Bo Li\n502,Cy Ng\nRoom: 7\n,Printed on 1 May 2026",
         "Rolle,Name,Matrikelnummer\nMitglied,Bo Li,501\nMitglied,Cy Ng,502\nSumme,,1003",
@@ -72,38 +71,20 @@ fn rows_that_describe_assignments_are_skipped_and_named() {
     let roster = read_roster(&format!(
         "Nazwisko,Imię,E-mail,Esej\nData,,,1 wrz\nPunkty,,,100\n{students}"
     ));
-    assert_eq!(roster.students, read_roster("Bo Li\nCy Ng").students);
+    assert_eq!(
+        roster.students,
+        read_roster("Bo Li,b@x.edu\nCy Ng,c@x.edu").students
+    );
     assert!(
         roster
             .summary
             .is_some_and(|summary| summary.ends_with("; skipping lines 2 and 3"))
     );
     let roster = read_roster(&format!("Networks,,,Essay\nClass average,,,79\n{students}"));
-    assert_eq!(roster.students, read_roster("Li Bo\nNg Cy").students);
-}
-
-#[test]
-fn further_headers_do_not_change_lists_that_were_read_correctly() {
-    for list in [
-        "Name,University ID,Total\nBo Li,501,8.5\nCy Ng,502,7",
-        "Name,Student First Name,Student Last Name,Total\nBo Li,Bo,Li,8.5\nCy Ng,Cy,Ng,7",
-        "Name,Legal Last Name,Total\nBo Li,Li,8.5\nCy Ng,Ng,7",
-        "Nama Mahasiswa,NIM,Email,Total\nBo Li,501,b@x,8.5\nCy Ng,502,c@x,7",
-    ] {
-        assert_eq!(
-            read_roster(list).students,
-            read_roster("Bo Li\nCy Ng").students,
-            "{list}"
-        );
-    }
-    for list in [
-        "Bo,Li,n/a\nCy,Ng,502\nDi,Wu,503",
-        "Team 1\nTeam 2,5\nTeam 3,6",
-        "Name,ID\nBo,1\nMark Date\nSpare 1",
-        "Ime,Ten\nBo,Li\nCy,Ng",
-    ] {
-        assert_eq!(read_roster(list).students.len(), 3, "{list}");
-    }
+    assert_eq!(
+        roster.students,
+        read_roster("Li Bo,b@x.edu\nNg Cy,c@x.edu").students
+    );
 }
 
 #[test]
@@ -122,20 +103,29 @@ fn columns_without_a_header_are_chosen_by_number() {
 }
 
 #[test]
-fn the_header_tells_the_code_page_and_an_unknown_one_is_refused() {
+fn a_code_page_is_recognised_and_other_files_are_refused() {
     for (bytes, expected) in [
         (
             &b"Nazwisko;Imi\xea\n\xafak;Micha\xb3"[..],
             Ok("Nazwisko;Imię\nŻak;Michał"),
         ),
-        (b"\xd4.\xc8.\xce.\n\xcb\xe8 \xc1\xee", Ok("Ф.И.О.\nЛи Бо")),
+        (
+            b"Name\n\xa3ucja \xaf\xf3\xb3wi\xf1ska",
+            Ok("Name\nŁucja Żółwińska"),
+        ),
+        (
+            b"\xd4.\xc8.\xce.\n\xd1\xec\xe8\xf0\xed\xee\xe2\xe0 \xc0\xed\xed\xe0",
+            Ok("Ф.И.О.\nСмирнова Анна"),
+        ),
         (b"Name\nJ\xe4\xe4skel\xe4inen", Ok("Name\nJääskeläinen")),
         (
-            b"\xd0\xd5\xc3\xfb\n\xcd\xf5\xd0\xa1\xc3\xf7",
-            Ok("姓名\n王小明"),
+            b"\xd0\xd5\xc3\xfb\n\xcd\xf5\xd0\xa1\xc3\xf7\n\xc0\xee\xbd\xa8\xb9\xfa",
+            Ok("姓名\n王小明\n李建国"),
         ),
-        (b"\x8e\x81\x96\xbc\n\x93\x63\x92\x86", Ok("氏名\n田中")),
-        (b"\xcd\xf5\xd0\xa1\xc3\xf7", Err("CSV UTF-8")),
+        (
+            b"\x8e\x81\x96\xbc\n\x93c\x92\x86\n\x8d\xb2\x93\xa1\x89\xd4\x8eq",
+            Ok("氏名\n田中\n佐藤花子"),
+        ),
         (b"<table><tr><td>Bo</td></tr></table>", Err("web page")),
         (b"[{\"name\": \"Bo\"}]", Err("JSON")),
     ] {
@@ -152,6 +142,7 @@ fn marks_are_never_seeds() {
     for list in [
         "Name,Points\nBo,170\nCy,120",
         "Name,Klausur\nBo,17\nCy,12",
+        "Name,Alama\nBo,501\nCy,502",
         "Student Name,Final Grade\nBo,A-\nCy,B",
     ] {
         assert_eq!(
@@ -163,40 +154,9 @@ fn marks_are_never_seeds() {
 }
 
 #[test]
-fn seeds_from_student_numbers_names_and_seed_columns_stay_as_released() {
-    let [both, with_address] = ["Bo, Li", "Bo, 501, b@x.edu"].map(seed_from_text);
-    for (list, expected) in [
-        ("First name,Last name\nBo,Li", format!("Bo Li={both}")),
-        ("Name\nBo, Li", format!("Bo, Li={both}")),
-        (
-            "Name,ID,Email\nBo,501,b@x.edu",
-            format!("Bo={with_address}"),
-        ),
-        (
-            "ID,Name,Kennziffer\n1,Bo,7001\n2,Cy,7002",
-            "Bo=7001 / Cy=7002".into(),
-        ),
-        ("ID,Name,Seed\n501,Bo,3\n502,Cy,", "Bo=3 / Cy=502".into()),
-        ("Name,ID\nLi, Bo,501\nCy;502", "Li, Bo=501 / Cy=502".into()),
-        (
-            "Sid\nStudent, 2",
-            format!("Sid={} / Student=2", seed_from_text("Sid")),
-        ),
-        (
-            "Studentnummer;Voornaam;Tussenvoegsel;Achternaam\n1;Jan;van der;Berg\n2;Eva;;Smit",
-            "Jan van der Berg=1 / Eva Smit=2".into(),
-        ),
-        (
-            "identifier,name,seed\nAda Li,,1\nBo Ng,Bo,2",
-            "Ada Li=1 / Bo=2".into(),
-        ),
-        (
-            "Bo, 1\nNimi, 2\nAd, Li, 3",
-            "Bo=1 / Nimi=2 / Ad, Li=3".into(),
-        ),
-    ] {
-        assert_eq!(format_roster(&read_roster(list)), expected, "{list}");
-    }
+fn an_unknown_header_below_a_title_gives_names() {
+    let roster = read_roster("Mtandao 2026,,\n,,\nJina,Ukoo,Namba\nBo,Li,501\nCy,Ng,502");
+    assert_eq!(roster.students, read_roster("Bo Li\nCy Ng").students);
 }
 
 #[test]
@@ -260,80 +220,33 @@ fn late_students_with_unusual_rows_change_no_other_sheet() {
 }
 
 #[test]
-fn repeated_or_missing_values_of_late_students_change_no_other_sheet() {
-    for (list, late) in [
+fn only_the_identity_gives_a_seed() {
+    let seeds = |list: &str| Vec::from_iter(read_roster(list).students.iter().map(|s| s.seed));
+    let by_address = ["b@x.edu", "c@x.edu"].map(seed_from_text);
+    for (lists, expected) in [
         (
-            "Name,Kennziffer\nAl,7001\nBo,7002\nCy,7003",
-            "Di,7003\nEd,5",
-        ),
-        ("Pos,Name\n1,Al\n2,Bo\n3,Cy", "9,Di"),
-        (
-            "Nr,Name,ID,Email\n1,Al,501,a@x\n2,Bo,502,b@x\n3,Cy,503,c@x",
-            "3,Di,504,d@x",
-        ),
-        ("Name,Email,Points\nAl,a@x,1\nBo,b@x,2", "Bo,b2@x,"),
-        ("Name,Seed,ID,Points\nAl,,501,1\nBo,,502,2", "Cy,9,503,3"),
-        (
-            "Name,ID,Email,Points\nAl,501,a@x,\nBo,502,b@x,2\nCy,503,c@x,3",
-            "Di,504,d@x,\nEd,505,e@x,1",
+            [
+                "Name,Email,Points\nBo,b@x.edu,\nCy,c@x.edu,",
+                "Name,Email,Points,Bonus\nBo Li,B@x.edu,5,170\nCy,c@x.edu,3,120",
+                "Nr,Name,Email,Group\n2,Bo,b@x.edu,A\n1,Cy,c@x.edu,B",
+                "Bo <b@x.edu>\nCy, c@x.edu, late",
+            ],
+            by_address,
         ),
         (
-            "Name,ID,Email,Since\nAl,501,a@x,",
-            "Bo,502,b@x,1.3.2031\nCy,503,c@x,2.3.2031",
-        ),
-        ("Jina,Ukoo,Namba\nBo,Li,501\nCy,Ng,502", "Di,,"),
-    ] {
-        assert!(
-            read_roster(&format!("{list}\n{late}"))
-                .students
-                .starts_with(&read_roster(list).students),
-            "{list}"
-        );
-    }
-}
-
-#[test]
-fn a_warning_says_how_to_get_the_seeds_of_earlier_versions() {
-    for (list, header, option, former) in [
-        (
-            "Name,Variant\nAl,1\nBo,2\nCy,1",
-            "Variant",
-            "Variant",
-            "Al=1 / Bo=2 / Cy=1",
-        ),
-        (
-            "Exam version,Name\n3,Al\n4,Bo",
-            "Exam version",
-            "\"Exam version\"",
-            "Al=3 / Bo=4",
-        ),
-        (
-            "Name,ID,Email,Since\nAl,501,a@x,\nBo,502,b@x,1.3.2031",
-            "ID",
-            "ID",
-            "Al=501 / Bo=502",
+            [
+                "Name,ID,Email\nBo,501,b@x.edu\nCy,502,c@x.edu",
+                "Name,ID,Email,Points\nBo,501,new@x.edu,5\nCy,502,c@x.edu,",
+                "Nr,Name,University ID,Remarks\n1,Bo,501,ill\n2,Cy,502,",
+                "Name,Seed,ID\nBo,501,7\nCy,-,502",
+            ],
+            [501, 502],
         ),
     ] {
-        assert!(
-            read_roster(list).warnings[0].contains(&format!("--seed-column {option}")),
-            "{list}"
-        );
-        let selected = RosterColumns {
-            name: Vec::new(),
-            seed: Some(header.into()),
-        };
-        assert_eq!(
-            format_roster(&Roster::read(list, &selected).expect(list)),
-            former
-        );
+        for list in lists {
+            assert_eq!(seeds(list), expected, "{list}");
+        }
     }
-    assert_eq!(
-        read_roster("Name,Variant\nAl,1\nBo,2\nCy,3\nDi,1").students,
-        read_roster("Al\nBo\nCy\nDi").students
-    );
-    assert!(
-        read_roster("Name,Variant\nAl,1\nBo,2").warnings[0].contains("before you add students")
-    );
 }
 
 #[test]
@@ -341,28 +254,10 @@ fn a_date_in_a_plain_list_is_not_a_seed() {
     let roster = read_roster("Al,2001-04-19\nBo,502,20.4.2001");
     assert_eq!(
         format_roster(&roster),
-        format!("Al={} / Bo=502", seed_from_text("Al, 2001-04-19"))
+        format!("Al={} / Bo=502", seed_from_text("Al"))
     );
     assert_eq!(
         roster.warnings,
         ["line 1: dates such as 2001-04-19 are not used as seeds"]
     );
-}
-
-#[test]
-fn a_change_of_group_changes_no_seed() {
-    for header in ["Group", "Lab section", "Übungsgruppe"] {
-        for group in ["A", "B", ""] {
-            let roster = read_roster(&format!("Name,ID,{header}\nAl,501,{group}\nBo,502,B"));
-            assert_eq!(format_roster(&roster), "Al=501 / Bo=502");
-            assert!(roster.warnings[0].ends_with("rename that column to “Other”"));
-            let roster = read_roster(&format!("Name,{header}\nAl,{group}\nBo,B"));
-            assert_eq!(roster.students, read_roster("Al\nBo").students);
-        }
-    }
-    let exported = read_roster("Name,ID,Email,Groups\nAl,501,a@x,A");
-    assert_eq!(exported.students[0].seed, seed_from_text("Al, 501, a@x, A"));
-    assert!(exported.warnings[0].ends_with("(--seed-column ID)"));
-    let renamed = read_roster("Name,ID,Other\nAl,501,A\nBo,502,B");
-    assert_eq!(renamed.students[0].seed, seed_from_text("Al, 501, A"));
 }
