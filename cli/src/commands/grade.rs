@@ -233,8 +233,9 @@ impl Grader {
             .tasks()
             .map(|task| task.check.points)
             .collect();
+        let matched = answer.matched_to(&self.assignment);
         for (task, max_points) in max_points.into_iter().enumerate() {
-            let verdict = match answer.run(task) {
+            let verdict = match matched.run(task) {
                 Ok(run) => self.replay(task, run, file)?,
                 Err(reason) => Err(reason),
             };

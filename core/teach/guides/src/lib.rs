@@ -21,7 +21,7 @@ pub use glossary::build_glossary;
 pub use guide::{
     CommonMistake, Guide, GuideQuestion, GuideStep, GuideTask, LocatedCommand, load_scenario,
 };
-pub use parse::looks_like_guide;
+pub use parse::{Matches, looks_like_guide, match_steps};
 pub use programming::ProgrammingTask;
 
 use lightcone_scenario::Labs;

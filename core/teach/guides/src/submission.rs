@@ -5,6 +5,7 @@
 //! scenario that it begins with. To *verify* a solution is to replay it and judge the result.
 
 use crate::editions::{start_for, start_with_source};
+use crate::parse::match_steps;
 use crate::programming::first_scenario_json;
 use crate::task::{DiagramSelection, TaskCheck, TaskVerdict};
 use crate::{Guide, GuideTask, ProgrammingTask, RECORDS_MAX, link_packing, mail};
@@ -251,8 +252,8 @@ fn damaged_message(error: InputError) -> String {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Submission {
     pub name: String,
-    /// The assignment as the student had it. The page needs it to show the answer; grading ignores
-    /// it.
+    /// The assignment as the student had it. The page needs it to show the answer. Grading only
+    /// learns from it which task each solution is for.
     pub handout: String,
     /// One entry per task, in order; `None` for a task without a solution.
     pub solutions: Vec<Option<Solution>>,
@@ -317,7 +318,30 @@ impl AnswerFile {
         })
     }
 
-    /// The run for a task, or why there is none.
+    /// The same answer with its runs in the order of an assignment's tasks, which may have been
+    /// edited since the student got their copy.
+    pub fn matched_to(&self, assignment: &Guide) -> AnswerFile {
+        let matches = match_steps(&assignment.handout, &self.handout);
+        let mut lost_tasks = matches.lost_tasks.iter();
+        let missing = match lost_tasks.find(|(task, _)| self.run(*task).is_ok()) {
+            Some((_, heading)) => format!(
+                "The student's copy lacks this task, but has “{heading}”. If that is the same, \
+                 give it its old heading again."
+            ),
+            None => "The student's copy lacks this task.".into(),
+        };
+        let run = |task: &Option<usize>| match task {
+            Some(task) => self.run(*task).cloned(),
+            None => Err(missing.clone()),
+        };
+        AnswerFile {
+            name: self.name.clone(),
+            handout: assignment.handout.clone(),
+            runs: matches.tasks.iter().map(run).collect(),
+        }
+    }
+
+    /// The run for a task of the student's copy, or why there is none.
     pub fn run(&self, task: usize) -> Result<&SavedRun, String> {
         self.runs
             .get(task)
@@ -329,16 +353,18 @@ impl AnswerFile {
     /// Replays the runs against a checked assignment. Gives each task's solution, or why it earns
     /// no points.
     pub fn verify(&self, assignment: &Guide) -> Vec<Result<Solution, String>> {
+        let answer = self.matched_to(assignment);
         (0..assignment.tasks().count())
-            .map(|task| self.run(task)?.verify(assignment, task))
+            .map(|task| answer.run(task)?.verify(assignment, task))
             .collect()
     }
 
     /// Like [`AnswerFile::verify`], but runs none of the student's programs, which may never
     /// finish.
     pub fn verify_without_programs(&self, assignment: &Guide) -> Vec<Result<Solution, String>> {
+        let answer = self.matched_to(assignment);
         let verdict = |(i, task): (usize, GuideTask<'_>)| {
-            let run = self.run(i)?;
+            let run = answer.run(i)?;
             match task.step.programming_task() {
                 Some(_) => run.program_source().and(Err(PROGRAM_NOT_TESTED.into())),
                 None => run.verify(assignment, i),
@@ -349,9 +375,10 @@ impl AnswerFile {
 
     /// For each task, the source that was handed in if it is a programming task.
     pub fn programs(&self, assignment: &Guide) -> Vec<Option<String>> {
+        let answer = self.matched_to(assignment);
         let source = |(task, GuideTask { step, .. }): (usize, GuideTask<'_>)| {
             step.programming_task()
-                .and_then(|_| self.run(task).ok()?.program_source().ok())
+                .and_then(|_| answer.run(task).ok()?.program_source().ok())
         };
         assignment.tasks().enumerate().map(source).collect()
     }

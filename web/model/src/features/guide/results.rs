@@ -12,7 +12,7 @@
 use super::TaskProgram;
 use lightcone_guides::submission::{AnswerFile, Solution, Submission};
 use lightcone_guides::task::only_adds_actions;
-use lightcone_guides::{Guide, GuideTask};
+use lightcone_guides::{Guide, GuideTask, match_steps};
 
 /// How a step went. The value is its stored form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,13 +50,13 @@ impl GuideResults {
                 .into_iter()
                 .find(|o| *o as u8 == code)
         };
-        let outcomes = (0..guide.steps.len()).map(|i| {
-            codes
-                .as_bytes()
-                .get(i)
-                .copied()
-                .and_then(outcome)
-                .unwrap_or(StepOutcome::Unseen)
+        let [answer, attempts] =
+            [answer, attempts].map(|json| AnswerFile::parse(json).unwrap_or_default());
+        // All lines are in the order of the answer's copy, and the author may have added steps.
+        let matches = match_steps(&guide.handout, &answer.handout);
+        let outcomes = matches.steps.iter().map(|step| {
+            let code = step.and_then(|i| codes.as_bytes().get(i).copied());
+            code.and_then(outcome).unwrap_or(StepOutcome::Unseen)
         });
         let mut results = GuideResults {
             outcomes: outcomes.collect(),
@@ -64,18 +64,18 @@ impl GuideResults {
             attempts: Vec::new(),
             programs: Vec::new(),
         };
-        let [answer, attempts] =
-            [answer, attempts].map(|json| AnswerFile::parse(json).unwrap_or_default());
         results.adopt_submission(guide, &answer, &answer.verify_without_programs(guide));
-        for (program, version) in results.programs.iter_mut().zip(passed_versions.split(',')) {
-            program.passed_version = version.parse().ok();
+        let passed_versions = Vec::from_iter(passed_versions.split(','));
+        for (program, task) in results.programs.iter_mut().zip(&matches.tasks) {
+            program.passed_version = task.and_then(|i| passed_versions.get(i)?.parse().ok());
         }
 
         // Restore an attempt only if it still differs from its task's start by added actions alone.
-        for (task, (GuideTask { step, .. }, slot)) in
-            guide.tasks().zip(&mut results.attempts).enumerate()
+        for ((GuideTask { step, .. }, slot), task) in
+            guide.tasks().zip(&mut results.attempts).zip(matches.tasks)
         {
-            let (Some(start), None) = (&step.start, step.programming_task()) else {
+            let (Some(task), Some(start), None) = (task, &step.start, step.programming_task())
+            else {
                 continue;
             };
             let attempt = attempts.run(task).and_then(|run| run.load(start));
@@ -303,6 +303,33 @@ mod tests {
         let (mut player, _) = open_example(TWO_TASKS, &player.results.to_text());
         player.finish();
         assert_eq!(grades(&player), [Ok(1), Ok(1)]);
+    }
+
+    #[test]
+    fn work_stays_with_its_task_when_the_assignment_is_edited() {
+        let (mut player, mut s) = open_example(TWO_TASKS, "");
+        for (step, line) in [(0, "P1 send P2"), (1, "P1 send P2")] {
+            player.go_to_step(&mut s, step, false).expect("a step");
+            act_without_playing(&mut player, &mut s, line);
+        }
+        player.finish();
+        let stored = player.results.to_text();
+
+        let new_task =
+            "## A\n```do\nload vector-clocks/textbook\n```\n```check\nuntil: crash P1\n```\n";
+        let inserted = TWO_TASKS.replace("## A\n", &format!("{new_task}## Renamed\n"));
+        let (mut player, mut s) = open_example(&inserted, &stored);
+        let solved = Vec::from_iter(grades(&player).iter().map(Result::is_ok));
+        assert_eq!(solved, [false, true, false]);
+        assert_eq!(player.results.outcomes[0], StepOutcome::Unseen);
+        player.go_to_step(&mut s, 2, false).expect("a step");
+        assert_eq!(player.actions_used(&s), 1);
+
+        // This task has neither its heading nor its instructions any more.
+        let rewritten =
+            |text: &str| text.replace("until: receive P2", "points: 2\nuntil: receive P2");
+        let (player, _) = open_example(&rewritten(TWO_TASKS).replace("## A", "## C"), &stored);
+        assert_eq!(grades(&player)[0], Ok(2));
     }
 
     #[test]
