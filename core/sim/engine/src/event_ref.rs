@@ -195,7 +195,7 @@ impl EventRef {
         self.node.iter().chain(&self.from)
     }
 
-    /// The text that a label must contain.
+    /// The words that a label must contain.
     pub fn label(&self) -> Option<&str> {
         self.label_text.as_deref()
     }
@@ -224,6 +224,10 @@ impl EventRef {
     /// All matching events, ignoring the ordinal. A text that no label contains may be in a label's
     /// former wording.
     pub fn all(&self, run: &Run) -> Vec<RecordId> {
+        self.all_by(run, contains_words)
+    }
+
+    fn all_by(&self, run: &Run, contains: fn(&str, &str) -> bool) -> Vec<RecordId> {
         let candidates = run
             .trace()
             .ids()
@@ -233,20 +237,28 @@ impl EventRef {
         };
         let found: Vec<RecordId> = candidates
             .clone()
-            .filter(|&id| run.label(id).contains(text))
+            .filter(|&id| contains(&run.label(id), text))
             .collect();
         let spec = run.scenario().lab.spec();
         if !found.is_empty() || spec.former.is_empty() {
             return found;
         }
         candidates
-            .filter(|&id| LegacyName::reword(spec.former, spec.id, &run.label(id)).contains(text))
+            .filter(|&id| {
+                contains(
+                    &LegacyName::reword(spec.former, spec.id, &run.label(id)),
+                    text,
+                )
+            })
             .collect()
     }
 
     /// The event referred to, if it exists.
     pub fn find(&self, run: &Run) -> Option<RecordId> {
-        let all = self.all(run);
+        self.choose(&self.all(run))
+    }
+
+    fn choose(&self, all: &[RecordId]) -> Option<RecordId> {
         match self.ordinal {
             Ordinal::Number(n) => all.get(n - 1).copied(),
             Ordinal::Last => all.last().copied(),
@@ -258,6 +270,18 @@ impl EventRef {
         self.find(run)
             .ok_or_else(|| format!("there is no event “{self}” in this run"))
     }
+}
+
+/// Whether `label` has `text` without cutting a word, as "candidate" would cut "precandidate".
+fn contains_words(label: &str, text: &str) -> bool {
+    let is_joined = |left: &str, right: &str| {
+        left.ends_with(char::is_alphanumeric) && right.starts_with(char::is_alphanumeric)
+    };
+    label.char_indices().any(|(start, _)| {
+        let (before, rest) = label.split_at(start);
+        rest.strip_prefix(text)
+            .is_some_and(|after| !is_joined(before, text) && !is_joined(text, after))
+    })
 }
 
 /// Whether a reference such as `S1 at 40 ms` or `at 40 ms` can mean this record.
@@ -279,7 +303,12 @@ pub fn find_step_event(reference: &str, run: &Run) -> Result<RecordId, String> {
     let (process, ms) = match reference.split_whitespace().collect::<Vec<_>>()[..] {
         ["at", ms, "ms"] => (None, ms),
         [process, "at", ms, "ms"] => (Some(process), ms),
-        _ => return EventRef::parse(reference)?.require(run),
+        _ => {
+            // The steps of a stored run may have only part of a word.
+            let event = EventRef::parse(reference)?;
+            let by_part = || event.choose(&event.all_by(run, |label, text| label.contains(text)));
+            return event.require(run).or_else(|error| by_part().ok_or(error));
+        }
     };
     let at_us = JsonValue::parse(ms)
         .and_then(|doc| doc.millis(0, TIME_US_MAX))
