@@ -29,7 +29,7 @@ fn protocol_names() -> [&'static str; PROTOCOLS.len()] {
 
 #[derive(clap::Args)]
 #[command(after_help = "\
-Each line has the form `cpu r|w hexaddress`. Dinero files, Valgrind's lackey output, CSV and gzip are also read. # starts a comment.
+Each line has the form `cpu r|w hexaddress`. Dinero files, Valgrind's lackey output, CSV, gzip and a list of decimal addresses such as `3, 18, 34` are also read. # starts a comment.
 
 The counters of each cache are reads, writes, rm and wm (misses), wb (write-backs), c2c (cache-to-cache transfers), mem (memory transactions), interv (interventions), inv (invalidations), flush, rdx (BusRdX) and upgr (BusUpgr). Write-through and Firefly add wt (words written through).
 
@@ -61,7 +61,8 @@ pub(crate) struct Options {
     /// Write policy
     #[arg(long, value_name = "POLICY", default_value = WRITE_POLICIES[0], value_parser = one_of(WRITE_POLICIES, WRITE_POLICIES))]
     write: &'static str,
-    /// Where a clean line comes from if another cache holds it
+    /// Where a clean line comes from if another cache holds it; auto is memory in MSI and
+    /// write-through, and otherwise cache
     #[arg(long, default_value = SUPPLIERS[0], value_parser = one_of(SUPPLIERS, SUPPLIERS))]
     supplier: &'static str,
     /// Read addresses as decimal numbers

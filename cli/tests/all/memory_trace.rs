@@ -177,7 +177,7 @@ fn errors_name_their_line_and_exit_with_two() {
         (
             [&small_cache_args("-")[..], &["--supplier", "bus"]].concat(),
             "",
-            "--supplier: expected one of cache, memory",
+            "--supplier: expected one of auto, cache, memory",
         ),
         (
             [

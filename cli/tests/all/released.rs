@@ -7,7 +7,10 @@ use std::collections::BTreeSet;
 
 /// Runs whose released result was wrong, each with the rules that it now violates as well. Their
 /// exit status and keys must still be the same.
-const CORRECTED: [(&str, &[&str]); 8] = [
+const CORRECTED: [(&str, &[&str]); 10] = [
+    // In MSI, a cache supplied a clean line.
+    ("mesi/start-contents", &[]),
+    ("mesi/without-upgrade", &[]),
     // A message became visible with fewer than `min_replicas` copies.
     ("queue/min-replicas", &[]),
     // Traffic postponed the leader's deadlines.

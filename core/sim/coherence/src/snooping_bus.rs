@@ -57,7 +57,7 @@ struct SnoopResult {
 }
 
 impl SnoopingBus {
-    /// One empty cache per processor. If `config` is just a family, caches supply clean lines.
+    /// One empty cache per processor. If `config` is just a family, it has its usual supplier.
     pub fn new(
         processors: usize,
         geometry: CacheGeometry,

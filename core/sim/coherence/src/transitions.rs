@@ -64,7 +64,7 @@ impl From<CoherenceProtocol> for CoherenceConfig {
     fn from(protocol: CoherenceProtocol) -> CoherenceConfig {
         CoherenceConfig {
             family: protocol,
-            supplier: Supplier::default(),
+            supplier: protocol.usual_supplier(),
         }
     }
 }
@@ -81,8 +81,8 @@ pub const PROTOCOLS: [CoherenceProtocol; 7] = [
 ];
 /// Names of the write policies, default first.
 pub const WRITE_POLICIES: [&str; 3] = ["back", "through", "through-allocate"];
-/// Names of the suppliers, default first.
-pub const SUPPLIERS: [&str; 2] = ["cache", "memory"];
+/// Names of the suppliers, after the default, which is the protocol's usual one.
+pub const SUPPLIERS: [&str; 3] = ["auto", "cache", "memory"];
 
 /// Builds rules from names in [`PROTOCOLS`], [`WRITE_POLICIES`] and [`SUPPLIERS`].
 ///
@@ -95,11 +95,6 @@ pub fn config_from_names(
 ) -> Result<CoherenceConfig, (usize, String)> {
     let has_name = |family: &CoherenceProtocol| family.name().eq_ignore_ascii_case(protocol);
     let family = PROTOCOLS.into_iter().find(has_name).unwrap_or_default();
-    let supplier = if supplier == "memory" {
-        Supplier::Memory
-    } else {
-        Supplier::Cache
-    };
     let family = match (family, write_policy) {
         (family, "back") => family,
         _ if !matches!(family, CoherenceProtocol::Mesi | CoherenceProtocol::Msi) => {
@@ -111,6 +106,11 @@ pub fn config_from_names(
         }
         (_, "through-allocate") => CoherenceProtocol::ThroughAllocate,
         _ => CoherenceProtocol::Through,
+    };
+    let supplier = match supplier {
+        "cache" => Supplier::Cache,
+        "memory" => Supplier::Memory,
+        _ => family.usual_supplier(),
     };
     if family == CoherenceProtocol::Mesif && supplier == Supplier::Memory {
         return Err((
@@ -206,6 +206,18 @@ impl CoherenceProtocol {
     /// Whether a write updates the other copies instead of invalidating them.
     pub const fn is_write_update(self) -> bool {
         matches!(self, CoherenceProtocol::Firefly)
+    }
+
+    /// Where the textbook takes clean lines from. Only a dirty line comes from another cache in
+    /// MSI, and write-through has none.
+    pub const fn usual_supplier(self) -> Supplier {
+        match self {
+            CoherenceProtocol::Msi
+            | CoherenceProtocol::MsiRdx
+            | CoherenceProtocol::Through
+            | CoherenceProtocol::ThroughAllocate => Supplier::Memory,
+            _ => Supplier::Cache,
+        }
     }
 
     /// Whether it has the state O.

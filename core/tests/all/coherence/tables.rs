@@ -305,7 +305,7 @@ fn incompatible_settings_are_rejected() {
         .map(|coherence_protocol| (coherence_protocol, coherence_protocol.settings()))
     {
         assert_eq!(
-            config_from_names(&protocol, write, "cache"),
+            config_from_names(&protocol, write, "auto"),
             Ok(coherence_protocol.into())
         );
     }

@@ -47,7 +47,7 @@ fn invalid_input_is_rejected_with_its_path() {
         (
             "\"supplier\":\"bus\"",
             "",
-            "$.setup.supplier: expected one of cache, memory",
+            "$.setup.supplier: expected one of auto, cache, memory",
         ),
         (
             "\"write\":\"around\"",

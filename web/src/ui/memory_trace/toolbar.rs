@@ -198,15 +198,9 @@ fn render_cache_config(config: CacheConfig, on_command: &Callback<MemoryTraceCom
             .into_iter()
             .find(|protocol| protocol.name() == protocol_name)
             .unwrap_or_default();
-        // MESIF exists so that the cache in state F supplies clean lines.
-        let supplier = if protocol == CoherenceProtocol::Mesif {
-            Supplier::Cache
-        } else {
-            config.supplier
-        };
         MemoryTraceCommand::SetCacheConfig(CacheConfig {
             family: protocol,
-            supplier,
+            supplier: protocol.usual_supplier(),
             ..config
         })
     });

@@ -2,7 +2,7 @@
 
 use crate::protocol::setup::{CACHES_MAX, CACHES_MIN};
 use lightcone_base::json::{JsonObject, millis_text};
-use lightcone_coherence::{AccessList, CacheConfig, Supplier, WRITE_POLICIES};
+use lightcone_coherence::{AccessList, CacheConfig, WRITE_POLICIES};
 
 /// Maximum number of accesses converted, to keep the run and the file readable.
 const ACCESSES_MAX: usize = 300;
@@ -40,7 +40,7 @@ pub(crate) fn scenario_json(accesses: &AccessList, config: CacheConfig) -> Resul
     if write != WRITE_POLICIES[0] {
         setup.text("write", write);
     }
-    if supplier != Supplier::default() {
+    if supplier != family.usual_supplier() {
         setup.text("supplier", supplier.name());
     }
     let count = accesses.len().min(ACCESSES_MAX);
@@ -92,6 +92,7 @@ pub(crate) fn scenario_json(accesses: &AccessList, config: CacheConfig) -> Resul
 #[cfg(test)]
 mod tests {
     use super::*;
+    use lightcone_coherence::Supplier;
     use lightcone_coherence::{CoherenceProtocol, SnoopingBus};
     use lightcone_memory_trace::{SharingPattern, TraceGenerator};
 

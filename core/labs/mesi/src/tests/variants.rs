@@ -46,7 +46,7 @@ fn each_variant_makes_its_transitions() {
             "r0x S I BusRd memory",
             "w0x M I BusRdX memory",
             "r1x S S BusRd P0",
-            "w1x I M BusRdX P0",
+            "w1x I M BusRdX memory",
         ],
     );
     assert_access_rows(
@@ -67,7 +67,7 @@ fn each_variant_makes_its_transitions() {
 fn variant_scenarios_have_the_described_counts() {
     for (id, expected) in [
         ("mosi", [4, 3, 1]),
-        ("without-upgrade", [4, 2, 3]),
+        ("without-upgrade", [4, 2, 4]),
         ("write-update", [5, 2, 4]),
         ("write-invalidate", [8, 5, 4]),
     ] {
