@@ -75,7 +75,7 @@
         var named = lab ? ['lab=' + encodeURIComponent(lab)] : [];
         if (lab && scenario) named.push('scenario=' + encodeURIComponent(scenario));
         var script = lab ? '' : this.scriptText();
-        if (script) named.push('script=' + encodeURIComponent(script), 'edition=4');
+        if (script) named.push('script=' + encodeURIComponent(script), 'edition=5');
         page.hash = named.join('&');
       }
       var live = this.getAttribute('live');

@@ -8,6 +8,7 @@ mod exercises;
 mod holding;
 mod labels;
 mod language;
+mod meanings;
 mod names;
 mod notations;
 mod properties;

@@ -8,14 +8,15 @@
 //! - lines without a processor, `label hexaddress`, in which anything after the address is ignored;
 //! - commas as separators, and a header row that names the columns in any order;
 //! - decimal addresses with [`TraceReader::decimal`], where a `0x` prefix still means hexadecimal;
+//! - a list of addresses as exercises print it, `3, 18, 34`, which are decimal and all read;
 //! - comments that start with `#`, `//` or `;`.
 
 mod header;
 mod line;
 
 use header::{Header, names_processor};
-use lightcone_coherence::{Access, DineroEscape, parse_hex_address};
-use line::{AccessLabel, is_header, parse_decimal_address, parse_processor, split_words};
+use lightcone_coherence::{Access, DineroEscape, parse_decimal_address, parse_hex_address};
+use line::{AccessLabel, is_header, parse_processor, split_words};
 
 /// Maximum number of lines buffered while they fit both kinds of [`ColumnFormat`].
 const AMBIGUOUS_LINES_MAX: usize = 1_000;
@@ -57,6 +58,10 @@ pub struct TraceReader {
     header: Option<Header>,
     /// Lines that wait until the columns are known, with their numbers.
     ambiguous_lines: Vec<(u64, String)>,
+    /// Whether a line with columns has been read.
+    has_accesses: bool,
+    /// Whether the first line was a list of addresses.
+    is_list: bool,
     decimal: bool,
     /// How many addresses look decimal. `None` once one does not.
     decimal_count: Option<usize>,
@@ -75,6 +80,8 @@ impl TraceReader {
             columns: None,
             header: None,
             ambiguous_lines: Vec::new(),
+            has_accesses: false,
+            is_list: false,
             decimal: false,
             decimal_count: Some(0),
             lines_read: 0,
@@ -245,9 +252,13 @@ impl TraceReader {
                 Ok(())
             };
         }
+        if self.is_list || self.starts_list(text, &words) {
+            return self.parse_list(&words, on_access).map_err(locate);
+        }
         if let Some(header) = &self.header {
             words = header.select(text).map_err(locate)?;
         }
+        self.has_accesses = true;
         if self.columns.is_none() {
             let Some(columns) = self.detect_columns(&words) else {
                 self.ambiguous_lines.push((number, words.join(" ")));
@@ -256,6 +267,41 @@ impl TraceReader {
             self.resolve_columns(columns, on_access)?;
         }
         self.parse_accesses(&words, on_access).map_err(locate)
+    }
+
+    /// Whether a line has more addresses than an access has fields. Three could be one access,
+    /// unless commas rule out Dinero's form and the second is no label.
+    fn starts_list(&self, text: &str, words: &[&str]) -> bool {
+        let has_enough = match words {
+            [_, second, _] => text.contains(',') && AccessLabel::parse(second).is_none(),
+            _ => words.len() > 3,
+        };
+        let is_address = |word: &&str| parse_decimal_address(word).is_some();
+        !self.has_accesses && self.header.is_none() && has_enough && words.iter().all(is_address)
+    }
+
+    fn parse_list(
+        &mut self,
+        words: &[&str],
+        on_access: &mut dyn FnMut(Access),
+    ) -> Result<(), String> {
+        self.is_list = true;
+        let processor = match self.columns.get_or_insert(ColumnFormat::SingleProcessor(0)) {
+            ColumnFormat::SingleProcessor(processor) => *processor,
+            ColumnFormat::WithProcessor => 0,
+        };
+        for word in words {
+            let address = parse_decimal_address(word).ok_or_else(|| {
+                format!("expected an address such as 216 or 0xd8 in this list, found {word:?}")
+            })?;
+            on_access(Access {
+                processor,
+                write: false,
+                address,
+                escape: None,
+            });
+        }
+        Ok(())
     }
 
     /// The columns that a line implies, or `None` if both kinds are possible.

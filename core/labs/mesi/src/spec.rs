@@ -28,7 +28,7 @@ const fn latency_param(
     Param::millis(name, min_us..=LATENCY_US_MAX, default, description)
 }
 
-pub(super) static SETUP: [Param; 17] = [
+pub(super) static SETUP: [Param; 18] = [
     Param::int("caches", CACHES_MIN..=CACHES_MAX, "3", "Number of caches."),
     Param::new(
         "protocol",
@@ -52,9 +52,9 @@ pub(super) static SETUP: [Param; 17] = [
     Param::new(
         "supplier",
         ParamType::Choice(&SUPPLIERS),
-        "\"cache\"",
+        "\"auto\"",
         "Where a clean line comes from: another cache that has it (as in the Illinois protocol) \
-         or memory. A dirty line always comes from a cache.",
+         or memory. With auto, MSI and write-through use memory, and the others a cache. A dirty line always comes from a cache.",
     ),
     Param::new(
         "write_miss_flush",
@@ -81,6 +81,13 @@ pub(super) static SETUP: [Param; 17] = [
         1..=4_096,
         "64",
         "Line size in bytes in address mode.",
+    ),
+    Param::new(
+        "decimal_addresses",
+        ParamType::Bool,
+        "false",
+        "An address without 0x is decimal, as in a script that sets a size. Otherwise it is \
+         hexadecimal.",
     ),
     latency_param(
         "bus_ms",
@@ -143,7 +150,7 @@ const KEY: Param = Param::required(
     ParamType::Text {
         max_bytes: KEY_BYTES_MAX,
     },
-    "The key, or a hexadecimal address.",
+    "The key, or an address such as 0x1040.",
 );
 
 pub(super) static WRITE: [Param; 2] = [

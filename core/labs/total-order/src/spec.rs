@@ -191,13 +191,17 @@ pub(crate) const PROFILE: ScriptProfile = {
     profile.process_nouns = &[("process|node", "P")];
     profile.textbook_settings = &[("text_amounts", "true")];
     profile.near_miss = Some(|setup, text| {
-        let is_read =
-            setup.fields.explicit_value("text_amounts") == Some(&lightcone_spec::Value::Bool(true));
-        if !is_read {
-            return None;
-        }
         let meant = crate::protocol::account::without_other_words(text)?;
-        Some(("leaves the balance alone", meant))
+        reads_amounts(setup).then_some(("leaves the balance alone", meant))
+    });
+    profile.ambiguity = Some(|setup, text| {
+        let number = crate::protocol::account::interest_without_unit(text)?;
+        reads_amounts(setup).then(|| {
+            format!(
+                "the interest may be {number}% or an amount; write \"interest {number}%\" or \"deposit \
+                 {number}\""
+            )
+        })
     });
     profile.message_names = &["Multicast", "Ack", "Order", "Message"];
     profile.examples = &[
@@ -230,3 +234,7 @@ pub(crate) const PROFILE: ScriptProfile = {
     profile.ordered_records = OrderedRecords::NONE;
     profile
 };
+
+fn reads_amounts(setup: &lightcone_spec::Setup) -> bool {
+    setup.fields.explicit_value("text_amounts") == Some(&lightcone_spec::Value::Bool(true))
+}

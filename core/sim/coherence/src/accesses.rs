@@ -49,6 +49,17 @@ impl Access {
     }
 }
 
+/// Parses a decimal address, or a hexadecimal one with `0x`.
+pub fn parse_decimal_address(text: &str) -> Option<u64> {
+    if text.starts_with("0x") || text.starts_with("0X") {
+        return parse_hex_address(text);
+    }
+    text.bytes()
+        .all(|b| b.is_ascii_digit())
+        .then(|| text.parse().ok())
+        .flatten()
+}
+
 /// Parses a hexadecimal address of at most 64 bits, with or without `0x`.
 pub fn parse_hex_address(text: &str) -> Option<u64> {
     let digits = text

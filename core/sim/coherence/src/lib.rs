@@ -26,7 +26,8 @@ mod transitions;
 
 pub use access_table::{AccessRow, access_table, describe_eviction};
 pub use accesses::{
-    ACCESSES_MAX, Access, AccessList, DineroEscape, PROCESSORS_MAX, parse_hex_address,
+    ACCESSES_MAX, Access, AccessList, DineroEscape, PROCESSORS_MAX, parse_decimal_address,
+    parse_hex_address,
 };
 pub use cache::{Cache, CacheConfig, CacheGeometry, CacheSlot, LINES_MAX, SIZE_BYTES_MAX};
 pub use counters::{Counters, DataSource};

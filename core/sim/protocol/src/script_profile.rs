@@ -9,6 +9,8 @@ pub struct ScriptProfile {
     /// The settings, with their values as JSON, in which the textbook's protocol differs from the
     /// lab's defaults.
     pub textbook_settings: &'static [(&'static str, &'static str)],
+    /// A setting, and a flag that is on by default in a script that changes that setting.
+    pub implied_flag: Option<(&'static str, &'static str)>,
     /// The settings that count processes. They grow to include every process that a script names.
     pub size_settings: &'static [&'static str],
     /// The settings that give an initial state which the start-up would change.
@@ -87,6 +89,10 @@ pub struct ScriptProfile {
     /// Whether it has [`Presentation::routine_period_us`](crate::Presentation::routine_period_us).
     pub reports_routine: bool,
     pub near_miss: Option<NearMiss>,
+    pub ambiguity: Option<Ambiguity>,
+    /// The operations that must come before a timeout which the same process's previous request has
+    /// started. The lines up to one wait only for replies.
+    pub timely_operations: &'static [&'static str],
     /// The fields of the records' data that hold a key, a list of keys, or a map from keys.
     pub key_fields: &'static [&'static str],
     /// The operations whose routes an error shows, in an order in which they make sense.
@@ -109,9 +115,13 @@ pub struct ScriptProfile {
 /// as in "leaves the balance alone", and a text that has that meaning.
 type NearMiss = fn(&lightcone_spec::Setup, &str) -> Option<(&'static str, String)>;
 
+/// For an argument that may mean two things: a clause that asks which.
+type Ambiguity = fn(&lightcone_spec::Setup, &str) -> Option<String>;
+
 impl ScriptProfile {
     pub const DEFAULT: ScriptProfile = ScriptProfile {
         textbook_settings: &[],
+        implied_flag: None,
         size_settings: &["processes"],
         state_settings: &[],
         stated_settings: &[],
@@ -141,6 +151,8 @@ impl ScriptProfile {
         setting_units: &[],
         reports_routine: false,
         near_miss: None,
+        ambiguity: None,
+        timely_operations: &[],
         key_fields: &[],
         http_example_operations: &[],
         unsearched_operations: &[],

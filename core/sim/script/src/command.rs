@@ -2,6 +2,7 @@
 //! spellings, and passes the words to the grammar in [`console`].
 
 use crate::cleanup::is_right_arrow;
+use crate::compat::Edition;
 use crate::messages::{MessageFate, MessageQuery};
 use crate::names::{check_arguments, is_doubtful};
 use crate::phrases::rephrase;
@@ -555,6 +556,7 @@ impl Command {
             Verb::Json => return parse_as_text(&words, vocabulary),
             Verb::Action(_) => words[0].text = self.verb.name().into(),
             Verb::Request(Some(operation)) => {
+                self.refuse_ambiguity(vocabulary)?;
                 console::expand_request(&mut words, operation, number)
             }
             _ => {}
@@ -565,6 +567,19 @@ impl Command {
             words.push(receivers);
         }
         Ok(console::parse_words(&words, &vocabulary.context())?)
+    }
+
+    fn refuse_ambiguity(&self, vocabulary: &Vocabulary) -> Result<()> {
+        if let Some(ambiguity) = vocabulary.profile.ambiguity
+            && vocabulary.edition >= Edition::Fifth
+        {
+            for word in &self.words[2..] {
+                if let Some(question) = ambiguity(&vocabulary.setup, &word.value()) {
+                    return word.error(question);
+                }
+            }
+        }
+        Ok(())
     }
 
     fn with_form(&self, mut error: ScriptError, vocabulary: &Vocabulary) -> ScriptError {

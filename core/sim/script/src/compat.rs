@@ -19,7 +19,10 @@ pub(crate) enum Edition {
     /// A call waits for the retries of a client that is queued. The names of servers may add
     /// clients, and the values of `votes` are ids.
     Third,
+    /// An ack waits for the visibility timeout, addresses are hexadecimal, and "interest 1" is an
+    /// amount.
     Fourth,
+    Fifth,
 }
 
 /// Like [`compile`](crate::compile), with the trace hash that a link with `edition=2` has had.
@@ -32,6 +35,12 @@ pub fn compile_second_edition(labs: Labs, text: &str) -> Result<CompiledScript> 
 #[split_point("script")]
 pub fn compile_third_edition(labs: Labs, text: &str) -> Result<CompiledScript> {
     compile_edition(labs, text, Edition::Third)
+}
+
+/// Like [`compile`](crate::compile), with the trace hash that a link with `edition=4` has had.
+#[split_point("script")]
+pub fn compile_fourth_edition(labs: Labs, text: &str) -> Result<CompiledScript> {
+    compile_edition(labs, text, Edition::Fourth)
 }
 
 fn compile_edition(labs: Labs, text: &str, edition: Edition) -> Result<CompiledScript> {
@@ -66,7 +75,7 @@ pub fn compile_first_edition(labs: Labs, text: &str) -> Result<CompiledScript> {
     {
         return corrected;
     }
-    let note = "a link without edition=4 takes punctuation and words such as \"it\" literally";
+    let note = "a link without edition=5 takes punctuation and words such as \"it\" literally";
     literal.notes.push(note.into());
     Ok(literal)
 }
@@ -80,7 +89,7 @@ fn parse_literally(labs: Labs, text: &str) -> Result<Script> {
             .find(|typed| typed.line == line.whole.line)
             .unwrap_or(line.whole);
     }
-    let mut script = Script::without_statements(labs, &lines, None)?;
+    let mut script = Script::header_of_edition(labs, &lines, None, Edition::Fourth)?;
     script.vocabulary.is_literal = true;
     script.read_body(&lines)?;
     Ok(script)

@@ -75,6 +75,13 @@ pub(crate) fn textbook_scenario(lab: &'static dyn Lab) -> Scenario {
     scenario
 }
 
+/// The flag that a script with these settings has on, unless a line turns it off.
+pub(crate) fn implied_flag(scenario: &Scenario) -> Option<&'static str> {
+    let (setting, flag) = scenario.lab.script_profile().implied_flag?;
+    let value = |fields: &Fields| fields.value(scenario.lab.spec().setup, setting);
+    (value(&scenario.setup.fields) != value(&Fields::default())).then_some(flag)
+}
+
 /// A scenario whose number of processes may still grow.
 pub(crate) struct Header {
     pub(crate) scenario: Scenario,
@@ -341,7 +348,7 @@ impl Header {
             scenario,
             settings: Vec::new(),
             names: words_after(lines, "names")?,
-            edition: Edition::Fourth,
+            edition: Edition::Fifth,
         };
         header.read_settings(lines)?;
         Ok(header)
@@ -530,7 +537,7 @@ impl Header {
         let kept = ids.iter().zip(&larger).take_while(|(old, new)| old == new);
         let earlier_count = match self.edition {
             Edition::Second | Edition::Third => 0,
-            Edition::Fourth => kept.count().saturating_sub(count as usize),
+            Edition::Fourth | Edition::Fifth => kept.count().saturating_sub(count as usize),
         };
         let needed = name_count.saturating_sub(earlier_count);
         if needed as u64 > count {
@@ -641,6 +648,13 @@ impl Header {
     pub(crate) fn finish(mut self) -> Result<Scenario> {
         // A mistake in the names is reported last, after any mistake in the settings.
         let names = self.read_names();
+
+        if let Some(flag) = implied_flag(&self.scenario)
+            && self.setting(flag).is_none()
+            && self.edition >= Edition::Fifth
+        {
+            self.scenario.setup.fields.set(flag, Value::Bool(true));
+        }
 
         // Put the fields in the lab's order, as in a scenario that is read from a link.
         let mut fields = Fields::default();

@@ -41,7 +41,9 @@ mod timing;
 mod vocabulary;
 mod words;
 
-pub use compat::{compile_first_edition, compile_second_edition, compile_third_edition};
+pub use compat::{
+    compile_first_edition, compile_fourth_edition, compile_second_edition, compile_third_edition,
+};
 pub use complete::{common_commands, complete};
 pub use correction::{Correction, correct};
 pub use detect::{is_program_file, is_script, lab_id, lab_id_or_default, title};

@@ -14,6 +14,7 @@ use crate::phrases::{OPENING_WORDS, split_instant, split_sequence};
 use crate::rows::{Rows, is_row_verb};
 use crate::source::{Line, LineKind, body, lines, with_keyword};
 use crate::suggestion::{self, Suggestion};
+use crate::timing;
 use crate::vocabulary::{Vocabulary, usage};
 use crate::words::{Dialect, Fragment, Word, find_keyword, is_any, span_of};
 use lightcone_base::format::with_thousands;
@@ -36,6 +37,8 @@ pub(crate) struct Statement {
     pub(crate) is_simultaneous: bool,
     /// If set, the next command starts this much later, whether or not the run has played out.
     pub(crate) next_in_us: Option<u64>,
+    /// Whether it starts once the previous command has its reply, without waiting for timeouts.
+    pub(crate) is_timely: bool,
     pub(crate) sentence: Option<String>,
     pub(crate) span: Range<usize>,
     pub(crate) is_in_row: bool,
@@ -59,6 +62,7 @@ impl Statement {
             anchor: None,
             is_simultaneous: false,
             next_in_us: None,
+            is_timely: false,
             sentence: None,
             is_in_row: false,
             number: 0,
@@ -98,7 +102,7 @@ pub(crate) struct Script {
 
 impl Script {
     pub(crate) fn parse(labs: Labs, text: &str, previous: Option<&Scenario>) -> Result<Script> {
-        Script::parse_edition(labs, text, previous, Edition::Fourth)
+        Script::parse_edition(labs, text, previous, Edition::Fifth)
     }
 
     pub(crate) fn parse_edition(
@@ -135,6 +139,9 @@ impl Script {
         notes.extend(names::resolve(statements)?);
         notes.extend(http::find_implied_node(statements, vocabulary));
         http::pace_deliveries(statements, vocabulary);
+        if edition >= Edition::Fifth {
+            timing::mark_timely(statements, vocabulary);
+        }
 
         // Point out what is valid, but probably not what the user meant.
         notes.extend(names::find_ambiguities(statements, vocabulary));
@@ -273,10 +280,10 @@ impl Script {
         lines: &[Line<'_>],
         previous: Option<&Scenario>,
     ) -> Result<Script> {
-        Script::header_of_edition(labs, lines, previous, Edition::Fourth)
+        Script::header_of_edition(labs, lines, previous, Edition::Fifth)
     }
 
-    fn header_of_edition(
+    pub(crate) fn header_of_edition(
         labs: Labs,
         lines: &[Line<'_>],
         previous: Option<&Scenario>,

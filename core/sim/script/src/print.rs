@@ -2,7 +2,7 @@
 
 use crate::anchor;
 use crate::command::{Command, Effect};
-use crate::header::{NETWORK_KEYS, VOTES_SETTING, map_processes, textbook_scenario};
+use crate::header::{NETWORK_KEYS, VOTES_SETTING, implied_flag, map_processes, textbook_scenario};
 use crate::parse::read_statements;
 use crate::vocabulary::{Vocabulary, literal};
 use crate::words::{Dialect, Fragment, join, join_words, leading_key};
@@ -10,7 +10,7 @@ use lightcone_base::json::{JsonObject, JsonValue, millis_text, probability_text,
 use lightcone_engine::Run;
 use lightcone_protocol::DynamicRole;
 use lightcone_scenario::{EventKey, Labs, Scenario, console, leader_action_times_us};
-use lightcone_spec::{Fields, Param};
+use lightcone_spec::{Fields, Param, Value};
 use lightcone_trace::{Action, ActionTime, PlannedAction, RecordId, RecordKind};
 
 /// The header lines of which a script needs at most one, with their texts. An empty text needs no
@@ -313,7 +313,11 @@ pub(crate) fn print_with(labs: Labs, scenario: &Scenario, mut writer: ActionWrit
             lines.push(format!("{keyword} {text}"));
         }
     }
-    for (key, value) in changed_settings(&textbook_scenario(scenario.lab), scenario) {
+    let mut unstated = textbook_scenario(scenario.lab);
+    if let Some(flag) = implied_flag(scenario) {
+        unstated.setup.fields.set(flag, Value::Bool(true));
+    }
+    for (key, value) in changed_settings(&unstated, scenario) {
         lines.push(format!("set {key}={value}"));
     }
     for (event, name) in scenario.event_names() {

@@ -372,6 +372,12 @@ impl<'a> Scheduler<'a> {
             Next::AfterStartUp if instant[0].command.verb == Verb::TIMEOUT => self.now_us,
             // Change messages at once. If the run played out first, none would be left in transit.
             Next::AfterPrevious if verbs(instant).all(Verb::changes_message) => at_once_us,
+            Next::AfterPrevious if instant[0].is_timely && !self.builder.is_holding() => {
+                let answered_us = self.answered_us(instant)?;
+                // The lookahead may have met a timeout, which this command has not waited for.
+                self.wait_reason = None;
+                answered_us + self.gap_us()
+            }
             _ => self.next_start_us()?,
         };
 
@@ -477,6 +483,27 @@ impl<'a> Scheduler<'a> {
                 return Ok(end_us.next_multiple_of(GRID_US));
             }
         }
+    }
+
+    /// When the latest requests have their replies, and so has the process of `next`. That is no
+    /// later than the run has played out.
+    fn answered_us(&mut self, next: Instant<'_>) -> Result<u64> {
+        let end_us = self.played_out_us()?;
+        let last_time = self.placements.last().map(|placement| placement.time);
+        let latest = self.placements.iter().rev();
+        let latest = latest.take_while(|placement| Some(placement.time) == last_time);
+        let mut nodes = Vec::from_iter(latest.filter_map(senders::request_of).map(|r| r.node));
+        nodes.extend(
+            self.script
+                .vocabulary
+                .find(&next[0].first_word().whole_value()),
+        );
+        for node in nodes {
+            while self.now_us < end_us && self.is_waiting(node, self.placements.len())? {
+                self.advance_to(end_us.min(self.now_us + self.gap_us()))?;
+            }
+        }
+        Ok(self.now_us)
     }
 
     /// When the actions so far have played out.

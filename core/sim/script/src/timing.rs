@@ -5,11 +5,44 @@ use crate::command::Verb;
 use crate::edit::line_around;
 use crate::parse::{Script, Statement};
 use crate::source::{body, lines};
+use crate::vocabulary::Vocabulary;
 use lightcone_engine::Run;
+use lightcone_scenario::console::Keyword;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// The most records that are simulated to find a reply.
 const RECORDS_MAX: u32 = 200_000;
+
+/// Marks the lines between a request such as `consume` and its process's `ack`, which would come too
+/// late if they waited for every timeout. A fault or a `wait` in between means that it should.
+pub(crate) fn mark_timely(statements: &mut [Statement], vocabulary: &Vocabulary) {
+    use Keyword::{Crash, Partition, Pause};
+    // For each process, the index of its latest request since the last fault or wait.
+    let mut latest_requests = BTreeMap::new();
+    for i in 0..statements.len() {
+        match statements[i].command.verb {
+            Verb::Wait | Verb::Until | Verb::Action(Crash | Pause | Partition) => {
+                latest_requests.clear();
+            }
+            Verb::Request(Some(operation)) => {
+                let process = vocabulary.find(&statements[i].first_word().whole_value());
+                let previous = latest_requests.insert(process, i);
+                if let Some(previous) = previous
+                    && vocabulary
+                        .profile
+                        .timely_operations
+                        .contains(&operation.name)
+                {
+                    for statement in &mut statements[previous + 1..=i] {
+                        statement.is_timely = true;
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+}
 
 /// When a line starts, relative to the command above it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -112,7 +145,17 @@ impl CompiledScript {
         };
         let mut choices = Vec::new();
         let mut waits = Vec::new();
-        let text = cut.with_wait(None);
+        let mut text = cut.with_wait(None);
+        // A timely line lets the run play out only if it is told to.
+        if Script::parse(self.labs, &text, Some(&self.scenario)).is_ok_and(|script| {
+            let mut below = script
+                .statements
+                .iter()
+                .filter(|s| s.span.start >= cut.above.len());
+            below.next().is_some_and(|statement| statement.is_timely)
+        }) {
+            text = format!("{}wait\n{}", cut.above, cut.below);
+        }
         if let Ok(played_out) = self.compile_edit(&text) {
             choices.push(StartChoice {
                 start: Start::PlayedOut,

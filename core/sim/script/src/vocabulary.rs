@@ -12,6 +12,7 @@ use lightcone_protocol::{DynamicRole, ScriptProfile};
 use lightcone_scenario::console::Keyword;
 use lightcone_scenario::{ParseContext, Scenario};
 use lightcone_spec::Operation;
+use lightcone_spec::Setup;
 use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -149,6 +150,7 @@ pub(crate) struct Vocabulary {
     /// What the user calls each process.
     pub(crate) names: Vec<String>,
     pub(crate) profile: ScriptProfile,
+    pub(crate) setup: Setup,
     pub(crate) is_program: bool,
     /// Whether every word is taken as it stands, as in the language's first edition.
     pub(crate) is_literal: bool,
@@ -169,11 +171,12 @@ impl Vocabulary {
             machine: scenario.machine(),
             names: scenario.display_names(),
             profile: scenario.lab.script_profile(),
+            setup: scenario.setup.clone(),
             is_program: scenario.lab.language().is_some(),
             is_literal: false,
             addresses: BTreeMap::new(),
             is_demo: false,
-            edition: Edition::Fourth,
+            edition: Edition::Fifth,
             may_grow: false,
             promised_names: Vec::new(),
         }

@@ -1,7 +1,5 @@
 //! The words of one line of a memory trace.
 
-use lightcone_coherence::parse_hex_address;
-
 /// The type of an access.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum AccessLabel {
@@ -85,16 +83,5 @@ pub(super) fn parse_processor(text: &str) -> Option<usize> {
         .bytes()
         .all(|b| b.is_ascii_digit())
         .then(|| digits.parse().ok())
-        .flatten()
-}
-
-/// Parses a decimal address, or a hexadecimal one with `0x`.
-pub(super) fn parse_decimal_address(text: &str) -> Option<u64> {
-    if text.starts_with("0x") || text.starts_with("0X") {
-        return parse_hex_address(text);
-    }
-    text.bytes()
-        .all(|b| b.is_ascii_digit())
-        .then(|| text.parse().ok())
         .flatten()
 }

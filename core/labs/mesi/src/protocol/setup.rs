@@ -6,7 +6,7 @@ use super::{Access, Ctx, Line, LineContent, Request};
 use lightcone_base::json::{InputError, JsonValue, Payload};
 use lightcone_coherence::{
     CacheAction, CacheEvent, CacheGeometry, CoherenceConfig, CoherenceProtocol, LineState,
-    Transition, config_from_names, lookup_transition, parse_hex_address,
+    Transition, config_from_names, lookup_transition, parse_decimal_address, parse_hex_address,
 };
 use lightcone_lab_common::process_names;
 use lightcone_protocol::{InvalidValue, ProcessInfo};
@@ -46,6 +46,7 @@ pub struct Setup {
     pub(crate) caches: usize,
     pub(crate) coherence: CoherenceConfig,
     write_miss_flush: bool,
+    has_decimal_addresses: bool,
     pub(crate) sets: usize,
     pub(crate) ways: usize,
     /// `None` in key mode.
@@ -146,11 +147,12 @@ impl Setup {
                 name,
             ));
         };
-        let Some(address) = parse_hex_address(key) else {
-            return Err(format!(
-                "expected a hexadecimal address such as 0x1040, found {key:?}"
-            ));
+        let address = if self.has_decimal_addresses {
+            parse_decimal_address(key).ok_or("an address such as 216 or 0xd8")
+        } else {
+            parse_hex_address(key).ok_or("a hexadecimal address such as 0x1040")
         };
+        let address = address.map_err(|form| format!("expected {form}, found {key:?}"))?;
         let number = geometry.line(address);
         let line = Line {
             name: format_address(geometry.base_address(number)),
@@ -206,6 +208,7 @@ pub(crate) fn parse_setup(
         caches: values.count("caches"),
         coherence: rules,
         write_miss_flush: values.flag("write_miss_flush"),
+        has_decimal_addresses: values.flag("decimal_addresses"),
         sets,
         ways,
         geometry,

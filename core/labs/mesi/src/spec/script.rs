@@ -47,6 +47,7 @@ pub(crate) const PROFILE: ScriptProfile = {
     profile.process_nouns = &[("p|cpu|core|processor|process", "C")];
     profile.size_settings = &["caches"];
     profile.stated_settings = &["lines", "size", "ways", "line"];
+    profile.implied_flag = Some(("size", "decimal_addresses"));
     profile.delay_us = 2_000;
     profile.message_names = &[
         "BusRd",

@@ -65,6 +65,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("positions", "Positions"),
     ];
     profile.delivery_message = Some(DELIVERY_MESSAGE);
+    profile.timely_operations = &["ack", "nack", "extend"];
     profile.phrases = PHRASES;
     profile.process_nouns = &[("c|worker", "w")];
     profile.size_settings = &["brokers", "producers", "consumers"];

@@ -147,6 +147,20 @@ pub(crate) fn without_other_words(text: &str) -> Option<String> {
     (parse_text(text) == Ok(None) && is_change(&known)).then_some(known)
 }
 
+/// The number in a text such as "interest 1", which adds 1.00 although it may mean 1%.
+pub(crate) fn interest_without_unit(text: &str) -> Option<&str> {
+    let lower = text.to_lowercase();
+    let currencies = ["$", "€", "£", "dollar", "euro", "pound"];
+    let lacks_unit = matches!(parse_text(text), Ok(Some(BalanceChange::Add(_))))
+        && !currencies.iter().any(|currency| lower.contains(currency));
+    let mut numbers = text.split(|c: char| !c.is_ascii_digit() && c != '.');
+    if lower.contains("interest") && lacks_unit {
+        numbers.find(|number| !number.is_empty())
+    } else {
+        None
+    }
+}
+
 /// Parses `2.5` as 250.
 fn parse_hundredths(text: &str) -> Option<i64> {
     let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));

@@ -48,7 +48,10 @@ fn describe_variant(run: &Run) -> (String, Vec<String>) {
             (value, Some(default)) if value == default => {}
             // Every script has these, and readers of the textbook expect them.
             (Value::Bool(flag), _)
-                if textbook_settings.contains(&(param.name, &flag.to_string())) => {}
+                if textbook_settings.contains(&(param.name, &flag.to_string()))
+                    || profile
+                        .implied_flag
+                        .is_some_and(|(_, name)| name == param.name) => {}
             // A lab that is named after its default, such as MESI, takes the variant's name.
             (Value::Text(choice), Some(Value::Text(default)))
                 if title.starts_with(&default.to_uppercase()) =>

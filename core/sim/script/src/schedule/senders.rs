@@ -19,7 +19,7 @@ const MESSAGE_ID_KEY: &str = "message_id";
 /// More would not fit into a sentence.
 const LISTED_MAX: usize = 10;
 
-fn request_of(placement: &Placement) -> Option<&RequestAction> {
+pub(super) fn request_of(placement: &Placement) -> Option<&RequestAction> {
     match &placement.outcome {
         Outcome::Action(Action::Request(request)) => Some(request),
         _ => None,
@@ -149,7 +149,7 @@ impl Scheduler<'_> {
         let vocabulary = &self.script.vocabulary;
         let mut matching = deliveries(self.run()?).filter(|(id, _)| wanted.is_none_or(|w| w == id));
         let delivery = match vocabulary.edition {
-            Edition::Third | Edition::Fourth => matching.next_back(),
+            Edition::Third | Edition::Fourth | Edition::Fifth => matching.next_back(),
             Edition::Second => wanted.and_then(|_| matching.next()),
         };
         drop(matching);
