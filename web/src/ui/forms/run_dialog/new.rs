@@ -1,7 +1,7 @@
 //! The dialog that starts a run from an empty script, or from a lab's first example.
 
 use super::FormDialog;
-use crate::ui::controls::{ControlProps, select_option, selected_index, set_state};
+use crate::ui::controls::{ControlProps, event_value, select_option, selected_index, set_state};
 use lightcone_labs::LABS;
 use lightcone_model::features::script::{ProcessCount, ScriptCommand, empty_script};
 use lightcone_model::page::command::Command;
@@ -36,7 +36,7 @@ fn count_row(
             .iter()
             .map(|&n| select_option(n, n == chosen.unwrap_or(usual), n)),
     );
-    let onchange = set_state(state, move |e: Event| Some(choices[selected_index(e)]));
+    let onchange = set_state(state, |e: Event| event_value(&e).parse().ok());
     html! {
         <label class="row">
             <span>{ label }</span>
