@@ -15,6 +15,7 @@ use lightcone_export::picture::pdf::FontFiles;
 use lightcone_export::picture::png::with_printed_width;
 use lightcone_export::picture::source::{attach, attach_to_svg};
 use lightcone_export::picture::{missing_characters_warning, tex, text_warning, typst};
+use lightcone_scenario::Shared;
 use resvg::tiny_skia;
 use resvg::usvg::{self, fontdb};
 use std::collections::BTreeSet;
@@ -296,7 +297,7 @@ pub(crate) fn save(
     scene: &Scene,
     theme: Theme,
     title: &str,
-    source: Option<&str>,
+    source: Option<&Shared>,
     svg: impl Fn() -> String,
 ) -> Result<(), Failure> {
     let bytes = match format {

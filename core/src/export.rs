@@ -46,9 +46,7 @@ pub mod picture {
 
     #[doc(hidden)]
     pub mod source {
-        pub use lightcone_export::picture::source::{
-            attach, attach_to_svg, decode_source, public_source, without_speaker_notes,
-        };
+        pub use lightcone_export::picture::source::{attach, attach_to_svg, decode_source};
     }
 }
 

@@ -22,7 +22,7 @@ pub(crate) struct Options {
     /// Print a link that contains the students' copy, for the page at this address
     #[arg(long = "link", value_name = "URL")]
     page_url: Option<String>,
-    /// Write the students' copy, which leaves out an assignment's solutions and notes
+    /// Write the students' copy, which leaves out notes and an assignment's solutions
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
 }

@@ -19,11 +19,11 @@ use lightcone_diagram::{
 use lightcone_engine::story::Story;
 use lightcone_engine::{Run, run};
 use lightcone_export::picture::png::with_printed_width;
-use lightcone_export::picture::source::{attach, public_source};
+use lightcone_export::picture::source::attach;
 use lightcone_export::picture::{Page, pdf};
 use lightcone_export::{ExportFormat, ExportSource, selected_records};
 use lightcone_figures::figure::Moment;
-use lightcone_scenario::Scenario;
+use lightcone_scenario::Shared;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use std::ops::Range;
@@ -239,35 +239,24 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let figure = build_figure(&run, &index, options)?;
     let theme = options.theme;
     let title = &Story::of(&run).title;
-    let source = public_source(run.scenario());
+    let source = Shared::for_figure(run.scenario());
 
     // Only a PDF file has several pages. The other formats may overflow.
     if format == ExportFormat::Pdf {
         let pages = Vec::from_iter(figure.pages().into_iter().map(Page::from));
         let file = pdf::write_pages(&pages, theme, title, picture::PDF_FONTS);
-        return write_file(out, &attach(file, source.as_deref()));
+        return write_file(out, &attach(file, source.as_ref()));
     }
     if let Some(overflow) = figure.overflow() {
         warn(overflow);
-    }
-    if format == ExportFormat::Svg {
-        warn_about_embedded_scenario(run.scenario(), source.is_some());
     }
 
     let scene = figure.scene;
     let svg = || match options.animation_seconds {
         Some(seconds) => svg::write_animated(&scene, &run, &index, theme, title, seconds as f32),
-        None => svg::write(
-            &scene,
-            &run,
-            &index,
-            theme,
-            title,
-            &run.scenario().to_json(),
-        ),
+        None => svg::write(&scene, &run, &index, theme, title, ""),
     };
     let bytes = match format {
-        ExportFormat::Svg => svg().into_bytes(),
         ExportFormat::Png => match options.animation_seconds {
             Some(seconds) => {
                 let png = apng::encode(&scene, theme, seconds, options.scale.unwrap_or(1.0))?;
@@ -275,21 +264,9 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
             }
             None => picture::encode_png(&scene, &svg(), options.png_scale())?,
         },
-        _ => return picture::save(out, format, &scene, theme, title, source.as_deref(), svg),
+        _ => return picture::save(out, format, &scene, theme, title, source.as_ref(), svg),
     };
-    write_file(out, &attach(bytes, source.as_deref()))
-}
-
-/// An SVG file contains the whole scenario, even the parts that are not meant for students.
-fn warn_about_embedded_scenario(scenario: &Scenario, has_public_source: bool) {
-    if scenario.steps.iter().any(|step| !step.notes.is_empty()) {
-        warn(
-            "the SVG file contains the scenario with its speaker notes; a PDF or PNG file omits them",
-        );
-    }
-    if !has_public_source {
-        warn("the SVG file contains the program and its tests file; a PDF or PNG file omits them");
-    }
+    write_file(out, &attach(bytes, source.as_ref()))
 }
 
 fn records_text(

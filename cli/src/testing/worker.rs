@@ -219,7 +219,7 @@ pub(crate) fn serve() -> Result<(), Failure> {
             } else {
                 None
             };
-            if let Some(figure) = run.and_then(|run| draw(&run.public_scenario)) {
+            if let Some(figure) = run.and_then(|run| draw(run.public_scenario.text())) {
                 parent.send(&Reply::Figure(index, figure))?;
             }
             if !is_pending(test) {
@@ -254,6 +254,6 @@ fn draw(scenario: &str) -> Option<String> {
         &index,
         Theme::Light,
         run.scenario().name(),
-        scenario,
+        "",
     ))
 }

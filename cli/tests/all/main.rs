@@ -6,6 +6,7 @@ mod binary;
 mod classes;
 mod common;
 mod conventions;
+mod defaults;
 mod doc_examples;
 #[cfg(feature = "python")]
 mod editions;

@@ -38,6 +38,9 @@ class Tests(Program):
         roles = [(name, role) for name, role, _ in self.members]
         overrides = {"processes": self.globals.get("PROCESSES"), "roles": roles, "settings": self.settings}
         public = [f"{name} = {self.globals[name]!r}\n" for name in PUBLIC_OPTIONS if name in self.globals]
+        if recorded is not None:
+            # A graded run has passed its verdict on already, and must keep it when it is shared again.
+            public.append(f"RECORDED_VERDICT = {_native.to_json(recorded)}\n")
         tests = {"overrides": _native.to_json(overrides), "public_source": "".join(public)}
         return super().describe() | {"tests": tests | {"recorded_verdict": recorded}}
 

@@ -1,6 +1,5 @@
 //! What outlasts the page: stored work, links and files. It knows neither the session nor a feature.
 
-pub mod outgoing;
 pub mod saved_file;
 pub mod share_link;
 pub mod storage;

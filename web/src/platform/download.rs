@@ -33,7 +33,7 @@ pub(crate) fn download_bytes(bytes: &[u8], name: &str, mime_type: &str) {
 }
 
 fn download_figure(bytes: Vec<u8>, file: &FigureFile, mime_type: &str) {
-    let bytes = attach(bytes, file.source.as_deref());
+    let bytes = attach(bytes, file.source.as_ref());
     download_bytes(&bytes, &file.name, mime_type);
 }
 

@@ -130,7 +130,7 @@ impl FeedbackFolder {
                  and drop the file on Lightcone’s page.</p>\n",
                 replay.unwrap_or_default(),
                 safe_file_stem(&test.name),
-                percent_encode(&run.public_scenario)
+                percent_encode(&run.public_scenario.json_line())
             );
         }
         html + "</section>\n"

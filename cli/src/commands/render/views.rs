@@ -10,16 +10,16 @@ use lightcone_diagram::svg::write_plain;
 use lightcone_diagram::{DetailLevel, DiagramIndex, FigurePreset, Orientation};
 use lightcone_engine::run;
 use lightcone_engine::story::Story;
-use lightcone_export::picture::source::{attach, public_source};
+use lightcone_export::picture::source::attach;
 use lightcone_export::picture::{Page, pdf};
 use lightcone_export::{ExportFormat, ExportSource};
 use lightcone_figures::experiment::lay_out_figure;
 use lightcone_figures::figure::{Moment, ViewFigure};
 use lightcone_figures::slides::{GifWriter, PNG_SCALE, SlideFormat, lay_out_slides, png_name};
 use lightcone_figures::{ViewId, ViewSource};
-use lightcone_labs::program::Edition;
 use lightcone_scenario::Scenario;
-use lightcone_script::experiment::{Experiment, attach_program};
+use lightcone_scenario::Shared;
+use lightcone_script::experiment::Experiment;
 
 pub(super) fn parse_step(text: &str) -> Result<Moment, String> {
     match text.parse() {
@@ -57,12 +57,7 @@ pub(super) fn write_chart(experiment: &Experiment, options: &Options) -> Result<
     crate::output::require_folder(&options.output)?;
     let results = run_all(experiment)?;
     let scene = lay_out_figure(&results, options.figure_preset(), options.width);
-    let base = experiment.base();
-    let source = if base.lab.spec().program.is_some() && Edition::of(base).is_none() {
-        attach_program(&results.text, base)
-    } else {
-        results.text.clone()
-    };
+    let source = Shared::script(&results.text);
     save(&scene, format, &results.title, Some(&source), options)
 }
 
@@ -128,12 +123,12 @@ fn write_view(source: ViewSource<'_>, view: ViewId, options: &Options) -> Result
     figure.width = options.width;
     figure.has_title = options.caption || figure.moment == Moment::EveryStep;
     let scene = figure.lay_out(source).context("--step")?;
-    let scenario = public_source(source.run.scenario());
+    let scenario = Shared::for_figure(source.run.scenario());
     save(
         &scene,
         format,
         &figure.view.title(),
-        scenario.as_deref(),
+        scenario.as_ref(),
         options,
     )
 }
@@ -142,7 +137,7 @@ fn save(
     scene: &Scene,
     format: ExportFormat,
     title: &str,
-    source: Option<&str>,
+    source: Option<&Shared>,
     options: &Options,
 ) -> Result<(), Failure> {
     let out = &options.output;
@@ -238,8 +233,8 @@ fn write_slides(source: ViewSource<'_>, view: &ViewId, options: &Options) -> Res
             let pages = Vec::from_iter(slides.into_iter().map(|slide| Page::from(slide.scene)));
             let title = &Story::of(source.run).title;
             let pdf = pdf::write_pages(&pages, options.theme, title, PDF_FONTS);
-            let scenario = public_source(source.run.scenario());
-            write_file(out, &attach(pdf, scenario.as_deref()))
+            let scenario = Shared::for_figure(source.run.scenario());
+            write_file(out, &attach(pdf, scenario.as_ref()))
         }
     }
 }

@@ -28,7 +28,7 @@ const TOOLTIP_ENTRIES_MAX: usize = 16;
 const ROUND_JOINS: &str = r#"stroke-linejoin="round""#;
 
 /// Writes the diagram of a run. Each event and arrow is a group whose title is its tooltip on the
-/// page.
+/// page. The file reopens as `scenario`, unless that is empty.
 pub fn write(
     scene: &Scene,
     run: &Run,
@@ -52,14 +52,16 @@ pub fn write_animated(
     title: &str,
     seconds: f32,
 ) -> String {
-    let metadata = scenario_element(&run.scenario().to_json());
     let animation = Animation { scene, seconds };
-    write_scene(scene, theme, title, &metadata, Some(&animation), &|part| {
+    write_scene(scene, theme, title, "", Some(&animation), &|part| {
         describe_part(run, index, part, scene)
     })
 }
 
 fn scenario_element(scenario: &str) -> String {
+    if scenario.is_empty() {
+        return String::new();
+    }
     format!(
         "<metadata id=\"{SCENARIO_ID}\">{}</metadata>\n",
         escape(scenario)

@@ -156,12 +156,17 @@ impl Edition {
         Edition::of_lab(scenario.lab)
     }
 
+    /// The edition with exactly this text. This runs nothing.
+    pub fn with_source(source: &str) -> Option<Edition> {
+        Edition::all().find(|edition| edition.source() == source)
+    }
+
     pub(crate) fn of_lab(lab: &dyn Lab) -> Option<Edition> {
         let program = lab
             .spec()
             .program
             .filter(|program| program.tests.is_none())?;
-        Edition::all().find(|edition| edition.source() == program.source)
+        Edition::with_source(program.source)
     }
 
     /// Another edition of the same program, by its exact text. This runs nothing.

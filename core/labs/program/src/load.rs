@@ -39,6 +39,11 @@ pub static PYTHON: Language = Language {
     examples: examples::ALL,
     load: |text, processes| load(text, processes, None),
     load_with_tests: load,
+    is_published: |lab| crate::Edition::of_lab(lab).is_some(),
+    public_tests: |lab| {
+        let tests = loaded_program(lab)?.lab.description.tests.as_ref()?;
+        Some(&tests.public_source)
+    },
 };
 
 pub(crate) struct LoadedProgram {

@@ -105,6 +105,10 @@ pub struct Language {
     pub examples: &'static [ExampleProgram],
     pub load: LoadProgram,
     pub load_with_tests: LoadProgramWithTests,
+    /// Whether a loaded program is an unchanged example, in any edition, without a tests file.
+    pub is_published: fn(&dyn Lab) -> bool,
+    /// The part of a loaded program's tests file that a replay needs, without rules and scenarios.
+    pub public_tests: fn(&dyn Lab) -> Option<&'static str>,
 }
 
 /// Like [`LoadProgram`]. The last argument is the source of a tests file, if there is one.

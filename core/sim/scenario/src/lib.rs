@@ -22,6 +22,7 @@ mod labs;
 mod local_messages;
 mod replacements;
 mod setup;
+mod sharing;
 mod steps;
 mod suggest;
 #[doc(hidden)]
@@ -32,6 +33,7 @@ pub use annotations::{EventKey, add_leader_action_time, check_name, leader_actio
 pub use labs::Labs;
 pub use replacements::Replacements;
 pub use setup::{ONE_PER_CLASS, PROGRAM_KEY, TESTS_KEY};
+pub use sharing::{Audience, Shared};
 pub use steps::Step;
 
 use lightcone_base::format::replace_ids;

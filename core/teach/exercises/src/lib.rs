@@ -27,7 +27,7 @@ use given_events::GivenEvents;
 use lightcone_base::random::{Purpose, Rng, random_u64};
 use lightcone_engine::{Run, run};
 use lightcone_protocol::Lab;
-use lightcone_scenario::Scenario;
+use lightcone_scenario::{Audience, Scenario, Shared};
 use lightcone_spec::{ExerciseKind, LabExercise, LabSpec};
 use lightcone_trace::RecordKind;
 use serde::ser::Error;
@@ -325,12 +325,14 @@ pub struct Exercise {
     pub questions: Vec<Question>,
 }
 
-/// Serialises a scenario in its file format.
+/// Serialises a scenario in its file format, for those who get the exercise.
 fn serialize_scenario<S: Serializer>(
     scenario: &Scenario,
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    RawValue::from_string(scenario.to_json_line())
+    let shared = Shared::new(scenario, Audience::Reader)
+        .ok_or_else(|| S::Error::custom("the run cannot be shared without its tests"))?;
+    RawValue::from_string(shared.json_line())
         .map_err(S::Error::custom)?
         .serialize(serializer)
 }

@@ -18,8 +18,8 @@ use lightcone_diagram::{ResolvedSteps, tooltips};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_export::picture::Page;
-use lightcone_export::picture::source::public_source;
 use lightcone_export::table;
+use lightcone_scenario::Shared;
 use lightcone_trace::frame::Panel;
 use lightcone_trace::{RecordId, RecordKind, causality};
 use questions::events_in_questions;
@@ -195,7 +195,7 @@ impl Report<'_> {
             steps: Some(self.step_table()).filter(|table| !table.rows.is_empty()),
             tables: self.tables().collect(),
             answers: self.answers(),
-            source: Source::Scenario(public_source(self.run.scenario())),
+            source: Source::Scenario(Shared::for_figure(self.run.scenario())),
         }
     }
 

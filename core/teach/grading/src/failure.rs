@@ -7,7 +7,7 @@ use lightcone_engine::shrink::MinimisedRun;
 use lightcone_engine::{Run, ViolationReport, run};
 use lightcone_program::examples::STARTER_PROGRAM;
 use lightcone_program::{FoundViolation, NO_ERRORS, PYTHON, public_tests};
-use lightcone_scenario::Scenario;
+use lightcone_scenario::{Audience, Scenario, Shared};
 use lightcone_trace::{Action, ActionTime, MessageId};
 
 /// Minimising and explaining a run repeat it many times. With more messages than this, as when they
@@ -98,7 +98,8 @@ pub(crate) fn failed_status(name: &str, scenario: Scenario) -> TestStatus {
     };
     let failing_run = FailingRun {
         scenario: run.scenario().to_json_line(),
-        public_scenario: without_tests(&run, &violation).to_json_line(),
+        public_scenario: Shared::new(&without_tests(&run, &violation), Audience::Reader)
+            .expect("its tests are public already"),
         rule: violation.rule.into(),
         record: violation.id,
         story: summary_steps(&run, &violation)

@@ -1,11 +1,8 @@
 //! The results of a program's tests.
 
 use lightcone_base::format::pluralize;
+use lightcone_scenario::Shared;
 use serde::{Deserialize, Serialize};
-
-/// What to tell the user about [`TestStatus::Unchecked`].
-pub const NOT_CHECKED_NOTE: &str =
-    "No rule was checked, so this only shows that no handler raised an exception.";
 
 /// The results so far, in the order of the tests.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -31,7 +28,7 @@ pub enum TestStatus {
     Passed {
         notes: Vec<String>,
     },
-    /// No handler has raised an exception, but no rule was checked either.
+    /// No rule was violated, but one was skipped, or there is none. The first note says which.
     Unchecked {
         notes: Vec<String>,
     },
@@ -50,7 +47,7 @@ pub struct FailingRun {
     /// settling.
     pub scenario: String,
     /// The same run with only the recorded verdict of the tests, for those who must not see them.
-    pub public_scenario: String,
+    pub public_scenario: Shared,
     pub rule: String,
     /// The record of the violation.
     pub record: u32,
@@ -59,16 +56,12 @@ pub struct FailingRun {
 }
 
 impl TestResult {
-    /// Whether it earns its points. Show a tick only if it is not also
-    /// [unchecked](TestResult::is_unchecked).
+    /// Whether it earns its points.
     pub fn passed(&self) -> bool {
-        matches!(
-            self.status,
-            TestStatus::Passed { .. } | TestStatus::Unchecked { .. }
-        )
+        matches!(self.status, TestStatus::Passed { .. })
     }
 
-    /// Whether it has ended without an exception, but also without checking any rule.
+    /// Whether it has ended without a violation, but has not checked every rule.
     pub fn is_unchecked(&self) -> bool {
         matches!(self.status, TestStatus::Unchecked { .. })
     }
@@ -76,8 +69,7 @@ impl TestResult {
     /// The sentences about what a test that has not failed left out.
     pub fn notes(&self) -> Vec<String> {
         match &self.status {
-            TestStatus::Passed { notes } => notes.clone(),
-            TestStatus::Unchecked { notes } => [&[NOT_CHECKED_NOTE.into()], &notes[..]].concat(),
+            TestStatus::Passed { notes } | TestStatus::Unchecked { notes } => notes.clone(),
             TestStatus::Pending | TestStatus::Failed { .. } => Vec::new(),
         }
     }
@@ -113,7 +105,7 @@ impl TestReport {
     /// Such as "1 of 3 tests passed, 1 not checked".
     pub fn summary(&self) -> String {
         let unchecked = self.tests.iter().filter(|test| test.is_unchecked()).count();
-        let passed = self.tests.iter().filter(|test| test.passed()).count() - unchecked;
+        let passed = self.tests.iter().filter(|test| test.passed()).count();
         let tests = pluralize(self.tests.len() as u64, "test", "tests");
         match unchecked {
             0 => format!("{passed} of {tests} passed"),

@@ -12,7 +12,7 @@ pub struct Guide {
     /// The title as it is written, with any quotation marks. A student's work is stored under it.
     pub id: String,
     pub title: String,
-    /// The first line that would give a solution away. Such a guide must not be handed out, but
+    /// The first line that would give a solution or tests away. Such a guide must not be handed out, but
     /// students who have it can still open it.
     pub leak: Option<crate::GuideError>,
     /// A one-sentence summary.
@@ -21,7 +21,9 @@ pub struct Guide {
     pub is_assignment: bool,
     /// Never empty.
     pub steps: Vec<GuideStep>,
-    /// The Markdown to give to readers. That of an assignment has no solutions or notes.
+    /// The author's Markdown.
+    pub text: String,
+    /// The Markdown to give to readers. It has no notes, and that of an assignment no solutions.
     pub handout: String,
 }
 

@@ -2,12 +2,15 @@
 //!
 //! A *section* is the lines of one step, from its `##` heading to the next. A *block* is a fenced
 //! part of a section that holds instructions, and a *field* is a `key: value` entry in a block or
-//! in the front matter. The *handout* is the students' copy; in an assignment, it lacks the
-//! *private* lines, which hold solutions and notes.
+//! in the front matter. The *handout* is the students' copy. It lacks the *private* lines,
+//! which hold notes and an assignment's solutions.
 
 mod front_matter;
 mod handout;
+mod outline;
 mod program_blocks;
+
+pub use outline::{Matches, match_steps};
 
 use crate::guide::{
     CommonMistake, Guide, GuideQuestion, GuideStep, LocatedCommand, check_known_name, load_scenario,
@@ -18,9 +21,9 @@ use crate::task::{ACTION_KINDS, TaskCheck, TaskCondition};
 use crate::{GuideError, error_at, fail_at};
 use front_matter::{FrontMatter, Introduction};
 use lightcone_base::json::repair;
-use lightcone_scenario::Labs;
+use lightcone_scenario::{Audience, Labs, Shared};
 use program_blocks::ProgramBlocks;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The tags of the fenced blocks that hold instructions.
 pub(crate) const BLOCK_TAGS: [&str; 8] = [
@@ -43,6 +46,11 @@ impl SourceLine<'_> {
     fn is_blank(&self) -> bool {
         self.text.trim().is_empty()
     }
+}
+
+fn source_lines(source: &str) -> Vec<SourceLine<'_>> {
+    let numbered = (1..).zip(source.trim_start_matches('\u{feff}').lines());
+    Vec::from_iter(numbered.map(|(line, text)| SourceLine { line, text }))
 }
 
 /// Whether a text has a step, and starts with front matter or, if it has instructions, with a `#`
@@ -71,10 +79,7 @@ impl Guide {
                 BYTES_MAX / 1_000
             ))]);
         }
-        let numbered = (1..).zip(source.trim_start_matches('\u{feff}').lines());
-        let lines: Vec<SourceLine<'_>> = numbered
-            .map(|(line, text)| SourceLine { line, text })
-            .collect();
+        let lines = source_lines(source);
         let (front_matter, body) = FrontMatter::read(labs, &lines).map_err(|e| vec![e])?;
         let (introduction, body) = Introduction::read(body);
         let Some(id) = front_matter
@@ -97,6 +102,7 @@ impl Guide {
             },
             lab: front_matter.lab.or_else(|| implied_lab(labs, &sections)),
             private_lines: BTreeSet::new(),
+            public_lines: BTreeMap::new(),
         };
 
         let mut errors = Vec::new();
@@ -119,16 +125,22 @@ impl Guide {
         }
 
         let mut guide = parser.guide;
-        let public = lines
-            .iter()
-            .filter(|l| !guide.is_assignment || !parser.private_lines.contains(&l.line));
+        let public = lines.iter().filter_map(|l| {
+            let is_private = parser.private_lines.contains(&l.line);
+            let replacement = parser.public_lines.get(&l.line);
+            let text = replacement
+                .map(String::as_str)
+                .or((!is_private).then_some(l.text))?;
+            Some(SourceLine { line: l.line, text })
+        });
         if guide.is_assignment && guide.leak.is_none() {
             guide.leak = public
                 .clone()
-                .try_for_each(handout::check_public_line)
+                .try_for_each(|l| handout::check_public_line(&l))
                 .err();
         }
         guide.handout = public.flat_map(|l| [l.text, "\n"]).collect();
+        guide.text = lines.iter().flat_map(|l| [l.text, "\n"]).collect();
         Ok(guide)
     }
 }
@@ -313,6 +325,8 @@ struct GuideParser {
     lab: Option<String>,
     /// The lines with solutions and notes.
     private_lines: BTreeSet<usize>,
+    /// What the handout has in the place of some of them.
+    public_lines: BTreeMap<usize, String>,
 }
 
 impl GuideParser {
@@ -342,13 +356,25 @@ impl GuideParser {
                     if !json.starts_with('{') {
                         return fail_at(line, "a scenario block must contain a JSON object");
                     }
+                    if let Some(shared) = self.shared_scenario(line, &json)? {
+                        self.private_lines.extend(lines.iter().map(|l| l.line));
+                        self.public_lines.insert(line + 1, shared.text().into());
+                    }
                     // The scenario is opened first, wherever its block is.
                     let command = StepCommand::Load(json);
                     step.commands.insert(0, LocatedCommand { line, command });
                 }
                 "do" => {
                     for &SourceLine { line, text } in lines.iter().filter(|l| !l.is_blank()) {
-                        step.commands.push(self.parse_command(line, text)?);
+                        let located = self.parse_command(line, text)?;
+                        if let StepCommand::Load(json) = &located.command
+                            && json.starts_with('{')
+                            && let Some(shared) = self.shared_scenario(line, json)?
+                        {
+                            self.public_lines
+                                .insert(line, format!("load {}", shared.json_line()));
+                        }
+                        step.commands.push(located);
                     }
                 }
                 "notes" => {
@@ -366,6 +392,22 @@ impl GuideParser {
 
         self.load_start(&mut step)?;
         Ok(step)
+    }
+
+    /// What readers get instead of a pasted scenario, if it has notes. One with tests is a leak:
+    /// without their rules, readers would not see the run that the author has checked.
+    fn shared_scenario(&mut self, line: usize, json: &str) -> Result<Option<Shared>, GuideError> {
+        let scenario = load_scenario(self.labs, json).map_err(error_at(line))?;
+        if scenario.has_hidden_tests() {
+            let advice = "students would see this scenario's tests; remove \"tests\" from its \
+                          setup, and move the rules that they may see into its program";
+            self.guide.leak.get_or_insert(error_at(line)(advice.into()));
+            return Ok(None);
+        }
+        if !scenario.has_speaker_notes() {
+            return Ok(None);
+        }
+        Ok(Shared::new(&scenario, Audience::Reader))
     }
 
     /// Loads the scenario that the step opens, if it opens one.
@@ -463,7 +505,9 @@ impl GuideParser {
                     check
                         .solution_commands
                         .push(self.parse_command(line, value)?);
-                    self.private_lines.extend(line..=field.last_line);
+                    if self.guide.is_assignment {
+                        self.private_lines.extend(line..=field.last_line);
+                    }
                 }
                 key => {
                     let known = "until, actions, allow, points, hint, done and show";

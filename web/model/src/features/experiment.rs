@@ -9,13 +9,13 @@ use crate::features::{documents, export, script};
 use crate::page::jobs::{ExperimentJob, Job, WorkerMessage};
 use crate::page::platform::{Guard, Worker};
 use crate::page::{Message, NO_WORKERS_MESSAGE, Page, WorkerRole, is_reload_of};
-use crate::persistence::outgoing::{Channel, outgoing};
 use crate::persistence::share_link::{self, Link, LinkTarget};
 use crate::persistence::storage::StorageArea;
 use crate::persistence::work::{Item, Kind, Version};
 use crate::session::Session;
 use lightcone_export::ExportFormat;
 use lightcone_scenario::Scenario;
+use lightcone_scenario::{Audience, Shared};
 use lightcone_script::experiment::{
     Edit, Experiment, Results, attach_program, detach_program, examples, futility, is_experiment,
 };
@@ -118,11 +118,10 @@ pub(crate) fn handle(page: &mut Page, command: ExperimentCommand) {
         }
         (ExperimentCommand::SaveChart(format), Some((_, results))) => {
             let source = match attached_run(page, &results.text) {
-                Some(run) => outgoing(&run, Channel::FIGURE)
-                    .map(|public| attach_program(&results.text, &public.scenario)),
-                None => Some(results.text.clone()),
+                Some(run) if !run.has_own_program() => attach_program(&results.text, &run),
+                _ => results.text.clone(),
             };
-            export::save_chart(page, &results, format, source)
+            export::save_chart(page, &results, format, Shared::script(&source))
         }
         (ExperimentCommand::SaveRuns, Some((experiment, results))) => page.platform.download_text(
             &experiment.run_table(&results).csv(),
@@ -130,7 +129,7 @@ pub(crate) fn handle(page: &mut Page, command: ExperimentCommand) {
             "text/csv",
         ),
         (ExperimentCommand::AddToReport, Some((_, results))) => {
-            let fragment = link_fragment(page, Channel::FIGURE);
+            let fragment = link_fragment(page, Audience::Onlooker);
             documents::add_experiment(page, Rc::unwrap_or_clone(results), fragment)
         }
     }
@@ -323,26 +322,25 @@ fn open_run(page: &mut Page, experiment: &Experiment, number: usize) {
 }
 
 fn script_fragment(text: &str) -> String {
-    format!("script={}&edition=4", share_link::percent_encode(text))
+    format!("script={}&edition=5", share_link::percent_encode(text))
 }
 
 /// A script's link. A user's own program has to travel with it, in the link of its run.
-fn link_fragment(page: &Page, channel: Channel) -> Option<String> {
+fn link_fragment(page: &Page, audience: Audience) -> Option<String> {
     let text = &page.experiment.text;
     let Some(run) = attached_run(page, text) else {
         return Some(script_fragment(text));
     };
-    let json = outgoing(&run, channel)?.scenario.to_json_line();
     Some(share_link::write_fragment(
         run.lab.spec().id,
-        &json,
+        &Shared::new(&run, audience)?,
         &[(LINK_FIELD, text.clone())],
     ))
 }
 
 #[split_point("tools")]
 pub(crate) fn write_url(page: &Page) {
-    let fragment = link_fragment(page, Channel::Attachment { keeps_notes: true });
+    let fragment = link_fragment(page, page.address_audience());
     page.platform
         .replace_fragment(&fragment.unwrap_or_else(|| script_fragment(&page.experiment.text)));
     keep_for_reload(page);
@@ -350,7 +348,7 @@ pub(crate) fn write_url(page: &Page) {
 
 #[split_point("tools")]
 pub(crate) fn copy_link(page: &Page) {
-    let fragment = link_fragment(page, Channel::Readers).unwrap_or_default();
+    let fragment = link_fragment(page, Audience::Reader).unwrap_or_default();
     let link = format!("{}#{fragment}", page.platform.base_url());
     if attached_run(page, &page.experiment.text).is_some() {
         page.copy_run("link", &link);

@@ -28,7 +28,6 @@ pub(crate) use marks::describe_selection;
 pub use marks::has_marks;
 pub use records::RecordSelection;
 
-use crate::persistence::outgoing::{Channel, outgoing};
 use crate::persistence::share_link;
 use crate::session::{Session, StoryStep, completed_run, run_at_latest_record};
 use lightcone_base::format::capitalised;
@@ -41,12 +40,13 @@ use lightcone_diagram::{
 };
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
-use lightcone_export::picture::source::{attach_to_svg, detach_from_svg};
+use lightcone_export::picture::source::attach_to_svg;
 use lightcone_export::picture::{tex, text_warning, typst};
 use lightcone_export::{ExportFormat, ExportSource};
 use lightcone_figures::ViewName;
 use lightcone_figures::slides::SlideFormat;
 use lightcone_scenario::Replacements;
+use lightcone_scenario::{Audience, Scenario, Shared};
 use lightcone_trace::RecordId;
 use marks::{with_marks, without_marks};
 
@@ -136,8 +136,6 @@ pub struct ExportOptions {
     pub link: bool,
     /// Animates an SVG.
     pub animated: bool,
-    /// Keeps the speaker notes in the scenario that an SVG file contains.
-    pub speaker_notes: bool,
 }
 
 impl ExportOptions {
@@ -157,7 +155,6 @@ impl ExportOptions {
             marks: true,
             link: false,
             animated: false,
-            speaker_notes: false,
         }
     }
 
@@ -173,7 +170,6 @@ impl ExportOptions {
             theme: plain.theme,
             scale: plain.scale,
             animated: plain.animated,
-            speaker_notes: plain.speaker_notes,
             ..self
         }
     }
@@ -453,13 +449,8 @@ impl ExportPicture {
                 } else {
                     svg::write(scene, run, index, theme, &title, "")
                 };
-                let channel = Channel::Attachment {
-                    keeps_notes: options.speaker_notes,
-                };
-                Some(match outgoing(&s.document.scenario(), channel) {
-                    Some(public) => attach_to_svg(picture, Some(&public.scenario.to_json())),
-                    None => detach_from_svg(picture),
-                })
+                let source = Shared::for_figure(&s.document.scenario());
+                Some(attach_to_svg(picture, source.as_ref()))
             }
             ExportFormat::Tex => Some(tex::write(scene, theme, &title)),
             ExportFormat::Typst => Some(typst::write(scene, theme, &title)),
@@ -479,23 +470,10 @@ pub fn text_notice(
         .map(|warning| format!("Some text is unreadable: {warning}."))
 }
 
-/// Says whether the file will contain the run's speaker notes. `None` if there are none, or the
-/// format never has them.
-pub fn speaker_notes_status(s: &Session, options: &ExportOptions) -> Option<&'static str> {
-    let may_keep_notes = options.format == ExportFormat::Svg;
-    let has_notes = s
-        .run()
-        .scenario()
-        .steps
-        .iter()
-        .any(|step| !step.notes.is_empty());
-    if !may_keep_notes || !has_notes {
-        None
-    } else if options.speaker_notes {
-        Some("The file contains your speaker notes. Anyone who has it can read them.")
-    } else {
-        Some("Your speaker notes are left out of the file.")
-    }
+/// What an export dialog says about the user's own program.
+pub fn figure_notice(scenario: &Scenario) -> Option<&'static str> {
+    let notice = "Your program is left out, so the figure cannot be opened again as a run.";
+    scenario.has_own_program().then_some(notice)
 }
 
 /// Minimum fraction of the window that is exported, even early in a run.
@@ -714,7 +692,7 @@ pub fn records_text(s: &Session, options: &ExportOptions) -> String {
 }
 
 /// The shortest URL fragment: the name of an unchanged built-in scenario, or else the whole run.
-pub fn short_link(s: &Session, channel: Channel) -> Option<String> {
+pub fn short_link(s: &Session, audience: Audience) -> Option<String> {
     let lab = s.lab().spec().id;
     let mut current = s.document.scenario();
     if let Some(builtin) = s.document.builtin()
@@ -727,15 +705,13 @@ pub fn short_link(s: &Session, channel: Channel) -> Option<String> {
             return Some(format!("lab={lab}&scenario={}", builtin.id));
         }
     }
-    let json = outgoing(&s.document.scenario(), channel)?
-        .scenario
-        .to_json_line();
-    Some(share_link::write_fragment(lab, &json, &[]))
+    let shared = Shared::new(&s.document.scenario(), audience)?;
+    Some(share_link::write_fragment(lab, &shared, &[]))
 }
 
 /// The link for a caption, if it is short enough. `base_url` is the page's URL without the
 /// fragment.
 pub fn caption_link(s: &Session, base_url: &str) -> Option<String> {
-    let link = format!("{base_url}#{}", short_link(s, Channel::FIGURE)?);
+    let link = format!("{base_url}#{}", short_link(s, Audience::Onlooker)?);
     (link.chars().count() <= CAPTION_LINK_CHARS).then_some(link)
 }

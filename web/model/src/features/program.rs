@@ -9,8 +9,8 @@ pub use handlers::{
     ProgramState, RejectedEdit, TestRun, current_rejected_edit, keep_typed_text, shows_editor,
 };
 pub(crate) use handlers::{
-    apply_program_source, before_opening, handle, has_hidden_tests, on_tests_message,
-    restore_editor, set_code_choice, show_interrupted_link_program,
+    apply_program_source, before_opening, handle, on_tests_message, restore_editor,
+    set_code_choice, show_interrupted_link_program,
 };
 
 use lightcone_spec::{BuiltinScenario, LabSpec};

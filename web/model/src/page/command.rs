@@ -123,6 +123,8 @@ pub enum Command {
     DiagramOnly,
     ToggleTheme,
     CopyLink,
+    /// For presenting the run on another computer.
+    CopyLinkWithNotes,
     /// Copies text. The first string says what it is.
     CopyText(&'static str, String),
     /// Says why a key does nothing.

@@ -14,6 +14,7 @@ use lightcone_diagram::theme::Theme;
 use lightcone_figures::slides::{Slide, SlideFormat};
 use lightcone_python_rpc::StopReason;
 use lightcone_scenario::Labs;
+use lightcone_scenario::Shared;
 use std::any::Any;
 use std::rc::Rc;
 
@@ -75,7 +76,7 @@ pub struct PngImage<'a> {
 pub struct FigureFile {
     pub name: String,
     /// The scenario or script as which it reopens.
-    pub source: Option<String>,
+    pub source: Option<Shared>,
 }
 
 /// Slides to be written.
@@ -87,7 +88,7 @@ pub struct DeckFile {
     /// The file's name without its extension.
     pub stem: String,
     /// The scenario as which a PDF reopens.
-    pub source: Option<String>,
+    pub source: Option<Shared>,
 }
 
 /// A program whose module was stopped while loading.

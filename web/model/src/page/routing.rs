@@ -12,6 +12,7 @@ use crate::features::{
     log_viewer, memory_trace, open_files, presentation, program, script, start,
 };
 use crate::session::{LiveCommand, PlayerCommand, StepEdit, ViewCommand, requests};
+use lightcone_scenario::Audience;
 use lightcone_split::split_point;
 
 impl Page {
@@ -130,7 +131,8 @@ impl Page {
             }
             Command::CancelJob => self.cancel_job(),
             Command::RetryDownload => self.retry_download(),
-            Command::CopyLink => self.copy_link(),
+            Command::CopyLink => self.copy_link(Audience::Reader),
+            Command::CopyLinkWithNotes => self.copy_link(Audience::Speaker),
             Command::CopyText(subject, text) => self.copy_text(subject, &text),
             Command::DiagramOnly => self.toggle_diagram_only(),
             Command::ToggleTheme => self.toggle_theme(),

@@ -5,7 +5,6 @@ use super::command::Command;
 use super::platform::Platform;
 use crate::features::guide::{self, GuideSource};
 use crate::features::start::WorkCommand;
-use crate::persistence::outgoing::has_own_program;
 use crate::persistence::share_link::{Link, holds_run};
 use crate::persistence::storage::StorageArea;
 use crate::persistence::work::{Item, Kind, NOT_SAVED_WARNING, Version, hash, stored_items};
@@ -25,15 +24,17 @@ const RELEASED_ID_FIELD: &str = "&recent=";
 
 const SAVE_WORK_BUTTON: (&str, Command) = ("Save all work", Command::Work(WorkCommand::SaveBackup));
 
-/// The address of a saved run. It names a program's lab, so that the interpreter is downloaded.
-pub(super) fn stored_run_fragment(version: Version, has_program: bool) -> String {
+/// The address of a run that is only in this browser: in the user's work with this version, or else
+/// in this tab. It names a program's lab, so that the interpreter is downloaded.
+pub(super) fn stored_run_fragment(version: Option<Version>, has_program: bool) -> String {
     let lab = if has_program { "&lab=program" } else { "" };
-    format!("{STORED_RUN_FRAGMENT}{lab}&work={version}")
+    let work = version.map_or(String::new(), |version| format!("&work={version}"));
+    format!("{STORED_RUN_FRAGMENT}{lab}{work}")
 }
 
 /// The URL fragment that opens a saved run at its end.
 pub fn run_link(item: &Item) -> String {
-    stored_run_fragment(item.version, item.has_program) + "&end=1"
+    stored_run_fragment(Some(item.version), item.has_program) + "&end=1"
 }
 
 /// Whether the page has been loaded again in the entry with this [tag](Page::entry_tag). The
@@ -253,6 +254,6 @@ impl Page {
             && tree.branches().len() == 1
             && tree.work.faulty_script.borrow().is_none()
             && !has_own_words
-            && !has_own_program(&scenario)
+            && !scenario.has_own_program()
     }
 }

@@ -15,14 +15,13 @@ use super::{Message, Page, PageMode};
 use crate::features::embed::embedded_parts;
 use crate::features::log_viewer::to_sentence;
 use crate::features::{documents, experiment, export, guide, program, script as script_panel};
-use crate::persistence::outgoing::{Channel, copy_notice, outgoing};
 use crate::persistence::share_link::{self, Link, LinkTarget, join_sentences};
 use crate::persistence::work::{Kind, WorkStore};
 use crate::session::{
     SavedSession, ScenarioCacheKey, Session, UndoHistory, default_scenario, landing_session,
 };
 use lightcone_program::Edition;
-use lightcone_scenario::{Labs, Scenario};
+use lightcone_scenario::{Audience, Labs, Scenario, Shared};
 use lightcone_script as script;
 use lightcone_spec::BuiltinScenario;
 use std::cell::RefCell;
@@ -333,11 +332,11 @@ impl Page {
     }
 
     /// The cursor, the view and what is open beside the run.
-    fn link_fields(&self) -> Vec<(String, String)> {
+    fn link_fields(&self, guide: Option<String>) -> Vec<(String, String)> {
         let session = self.store.read();
         let mut fields = vec![("t".into(), session.player.playback.now_us().to_string())];
         fields.extend(session.link_fields());
-        if let Some(guide) = self.guide.url_value() {
+        if let Some(guide) = guide {
             fields.push(("guide".into(), guide));
         }
         if let Some(exercise) = self.documents.exercise_id {
@@ -346,17 +345,17 @@ impl Page {
         fields
     }
 
-    /// The fragment that holds the open run. `None` if it is too long, or must not leave this way.
-    fn run_fragment(&self, channel: Channel) -> Option<String> {
-        let scenario = outgoing(&self.store.read().document.scenario(), channel)?.scenario;
-        let fields = self.link_fields();
+    /// The fragment that holds the open run. `None` if it is too long, or not for this audience.
+    fn run_fragment(&self, audience: Audience, guide: Option<String>) -> Option<String> {
+        let scenario = self.store.read().document.scenario();
+        let shared = Shared::new(&scenario, audience)?;
+        let fields = self.link_fields(guide);
         let fields = Vec::from_iter(
             fields
                 .iter()
                 .map(|(key, value)| (key.as_str(), value.clone())),
         );
-        let link =
-            share_link::write_fragment(scenario.lab.spec().id, &scenario.to_json_line(), &fields);
+        let link = share_link::write_fragment(scenario.lab.spec().id, &shared, &fields);
         if link.len() <= share_link::WRITTEN_CHARS_MAX {
             return Some(link);
         }
@@ -381,21 +380,23 @@ impl Page {
         Some(link)
     }
 
+    /// What came in a link has been shared already, and nobody sees the address of an embed.
+    pub(crate) fn address_audience(&self) -> Audience {
+        if self.mode.is_embedded() {
+            Audience::Author
+        } else if self.is_only_viewed() {
+            Audience::Reader
+        } else {
+            Audience::Onlooker
+        }
+    }
+
     /// Saves the run if it is the user's work, or if its address cannot hold it. Returns the
     /// fragment for the address.
     fn save_and_choose_address(&self) -> String {
         self.end_viewing_if_changed();
         let is_guide_run = self.shows_guide_run();
-        // An embed, an assignment and a feedback link have published their tests already.
-        let is_public = self.mode.is_embedded()
-            || is_guide_run
-            || program::has_hidden_tests(self.store.read().lab());
-        let channel = if is_public {
-            Channel::Copy
-        } else {
-            Channel::Attachment { keeps_notes: true }
-        };
-        if let Some(link) = self.run_fragment(channel) {
+        if let Some(link) = self.run_fragment(self.address_audience(), self.guide.url_value()) {
             if is_guide_run || self.shows_example() {
                 // A guide's run or an example is not the user's work. Detach it from any item that
                 // was saved earlier, so that this item stays as it is.
@@ -405,9 +406,15 @@ impl Page {
             }
             return link;
         }
-        let version = self.save_run("");
-        let mut fragment =
-            stored_run_fragment(version, self.store.read().document.program().is_some());
+        // An assignment keeps the program of a task with its answers.
+        let has_program = self.store.read().document.program().is_some();
+        let version = if is_guide_run && has_program {
+            self.store.read().document.tree().work.version.set(None);
+            None
+        } else {
+            Some(self.save_run(""))
+        };
+        let mut fragment = stored_run_fragment(version, has_program);
         if let Some(guide) = self.guide.url_value() {
             fragment += &format!("&guide={}", share_link::percent_encode(&guide));
         }
@@ -416,13 +423,16 @@ impl Page {
 
     /// Copies a text that holds the open run, and says what it gives away.
     pub(crate) fn copy_run(&self, subject: &'static str, text: &str) {
-        match copy_notice(&self.store.read().document.scenario()) {
-            Some(content) => {
-                let notice = format!("Copied the {subject} to the clipboard. {content}");
-                self.copy_with_notice(text, Message::info(notice));
-            }
-            None => self.copy_text(subject, text),
-        }
+        let scenario = self.store.read().document.scenario();
+        let content = if scenario.has_hidden_tests() {
+            "It contains your program, but not the rules of its tests file."
+        } else if scenario.has_own_program() {
+            "It contains your program."
+        } else {
+            return self.copy_text(subject, text);
+        };
+        let notice = format!("Copied the {subject} to the clipboard. {content}");
+        self.copy_with_notice(text, Message::info(notice));
     }
 
     pub(crate) fn copy_text(&self, subject: &'static str, text: &str) {
@@ -440,7 +450,7 @@ impl Page {
         self.callback(move |succeeded| if succeeded { notice } else { refusal })
     }
 
-    pub(crate) fn copy_link(&mut self) {
+    pub(crate) fn copy_link(&mut self, audience: Audience) {
         if self.url.stand_in.is_some() {
             self.add_history_entry();
         }
@@ -451,7 +461,7 @@ impl Page {
         } else if self.shows_placeholder() {
             return self.copy_text("link", &address);
         }
-        let Some(fragment) = self.run_fragment(Channel::Copy) else {
+        let Some(fragment) = self.run_fragment(audience, self.guide.shared_url_value()) else {
             self.notices.info(
                 "This run is too long for a link. Save it and share the file instead.".into(),
             );
@@ -516,6 +526,7 @@ fn session_from_link(platform: &dyn Platform, hash: &str) -> LinkResult {
         None | Some("1") => script::compile_first_edition(platform.labs(), text),
         Some("2") => script::compile_second_edition(platform.labs(), text),
         Some("3") => script::compile_third_edition(platform.labs(), text),
+        Some("4") => script::compile_fourth_edition(platform.labs(), text),
         Some(_) => script::compile(platform.labs(), text, None),
     };
     match &link.target {

@@ -466,7 +466,7 @@ impl Platform for Browser {
     }
 
     fn download_png(&self, _image: PngImage<'_>, file: FigureFile, _on_error: Callback<()>) {
-        self.download_text(&file.source.unwrap_or_default(), &file.name, "image/png");
+        self.download_text(&source_text(file.source), &file.name, "image/png");
     }
 
     fn download_pdf(
@@ -477,16 +477,12 @@ impl Platform for Browser {
         file: FigureFile,
         _on_error: Callback<String>,
     ) {
-        self.download_text(
-            &file.source.unwrap_or_default(),
-            &file.name,
-            "application/pdf",
-        );
+        self.download_text(&source_text(file.source), &file.name, "application/pdf");
     }
 
     fn download_slides(&self, deck: DeckFile, _on_error: Callback<String>) {
         self.download_text(&format!("{} slides", deck.slides.len()), &deck.stem, "");
-        self.output.borrow_mut().deck_source = deck.source;
+        self.output.borrow_mut().deck_source = deck.source.map(|source| source.text().into());
     }
 
     fn copy_to_clipboard(&self, text: &str, on_done: Callback<bool>) {
@@ -562,4 +558,8 @@ impl Platform for Browser {
     fn animate_system(&self, _session: &Session) {}
     fn release_file(&self, _file: FileId) {}
     fn allow_unfinished_program(&self) {}
+}
+
+fn source_text(source: Option<lightcone_scenario::Shared>) -> String {
+    source.map_or(String::new(), |source| source.text().into())
 }

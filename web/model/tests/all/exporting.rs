@@ -7,6 +7,7 @@ use lightcone_export::picture::source::{attach, attach_to_svg};
 use lightcone_model::features::export::{ExportCommand, ExportOptions, ExportRange, QuickExport};
 use lightcone_model::page::command::Command;
 use lightcone_model::session::{PlayerCommand, ViewCommand};
+use lightcone_scenario::Shared;
 use serde_json::{Value, json};
 
 /// A run that differs from every built-in scenario.
@@ -52,7 +53,7 @@ fn a_png_or_pdf_reopens_its_run_at_the_end() {
                 ..ExportOptions::figure()
             },
         );
-        let file = attach(blank.into(), Some(&source));
+        let file = attach(blank.into(), Some(&Shared::script(&source)));
         assert_eq!(hash_of_file(&name, file), tab.hash());
         tab.open_file(&name, blank);
         assert!(tab.notice().contains("contains no run"), "{}", tab.notice());
@@ -65,7 +66,10 @@ fn a_figure_may_contain_a_script() {
     let mut tab = Tab::open("");
     tab.open_file(
         "figure.svg",
-        attach_to_svg("<svg><defs></defs></svg>".into(), Some(script)),
+        attach_to_svg(
+            "<svg><defs></defs></svg>".into(),
+            Some(&Shared::script(script)),
+        ),
     );
     assert_eq!(tab.session().document.scenario().script(), Some(script));
     tab.go_to_end();
@@ -203,45 +207,6 @@ fn invalid_files_show_a_short_error_and_leave_the_run_unchanged() {
         assert_eq!(tab.hash(), hash);
         tab.run(Command::DismissNotice);
         assert_eq!(tab.notice(), "");
-    }
-}
-
-#[test]
-fn an_svg_file_has_speaker_notes_only_on_request() {
-    let mut tab = Tab::with_scenario(&json!({
-        "format": "lightcone/1", "lab": "vector-clocks",
-        "acts": [{"at_ms": 5, "act": {"crash": {"node": "P1"}}}],
-        "steps": [{"event": "crash P1", "says": "P1 crashes.", "notes": "This is in the exam."}],
-    }));
-    let default = ExportOptions {
-        format: ExportFormat::Svg,
-        ..ExportOptions::figure()
-    };
-    for (options, has_notes) in [
-        (default, false),
-        (
-            ExportOptions {
-                animated: true,
-                ..default
-            },
-            false,
-        ),
-        (
-            ExportOptions {
-                speaker_notes: true,
-                ..default
-            },
-            true,
-        ),
-    ] {
-        tab.run(Command::ExportDialog(ExportCommand::Save(options)));
-        assert_eq!(tab.take_download().1.contains("in the exam"), has_notes);
-        let status =
-            lightcone_model::features::export::speaker_notes_status(&tab.session(), &options);
-        assert_eq!(
-            status.map(|status| status.starts_with("The file contains")),
-            Some(has_notes)
-        );
     }
 }
 

@@ -1,6 +1,7 @@
-//! What files and links give away of a program and its tests.
+//! What files, links and the address give away: speaker notes, a program and its tests.
 
 use crate::browser::SITE;
+use crate::guides::player;
 use crate::helpers::assert_contains;
 use crate::reports::editor;
 use crate::tab::Tab;
@@ -8,16 +9,17 @@ use lightcone_diagram::theme::Theme;
 use lightcone_export::ExportFormat;
 use lightcone_figures::slides::SlideFormat;
 use lightcone_guides::link_packing::unpack;
-use lightcone_model::features::documents::ExerciseCommand;
+use lightcone_model::features::documents::{ExerciseCommand, ExerciseId};
 use lightcone_model::features::experiment::ExperimentCommand;
 use lightcone_model::features::export::{
     Destination, EmbedKind, ExportCommand, ExportOptions, QuickExport, ViewChoice, ViewMoment,
     exportable_views, printable_figure_html,
 };
+use lightcone_model::features::guide::GuideCommand;
 use lightcone_model::features::start::WorkCommand;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::platform::Platform;
-use lightcone_model::persistence::outgoing::figure_notice;
+use serde_json::json;
 
 const PROGRAM: &str = r#"# SOLUTION
 class Process:
@@ -45,7 +47,7 @@ fn reveals(text: &str, marker: &str) -> bool {
     let words = spaced.split(|c: char| !c.is_ascii_alphanumeric() && !"-_".contains(c));
     text.contains(marker)
         || words
-            .filter_map(unpack)
+            .filter_map(|word| unpack(word).or_else(|| unpack(word.strip_prefix("z-")?)))
             .any(|inner| reveals(&inner, marker))
 }
 
@@ -62,6 +64,7 @@ fn open_program(has_tests: bool) -> Tab {
 /// All that a command lets out, with the address.
 fn output_of(tab: &mut Tab, command: Command) -> String {
     tab.run(Command::DismissNotice);
+    tab.browser.output.take();
     tab.run(command.clone());
     tab.wait_ms(500.0);
     let output = tab.browser.output.take();
@@ -79,8 +82,41 @@ fn output_of(tab: &mut Tab, command: Command) -> String {
     )
 }
 
-/// The exports that do not announce tests.
-fn figures_and_reports(tab: &mut Tab) -> Vec<String> {
+/// The links and embed codes for others.
+fn links(tab: &mut Tab) -> Vec<String> {
+    tab.run(Command::Exercise(ExerciseCommand::Open));
+    let exercise = tab.page.documents.exercise_id.unwrap();
+    tab.run(Command::Exercise(ExerciseCommand::Close));
+    let exercise = ExerciseId {
+        uses_open_run: true,
+        ..exercise
+    };
+    let commands = [
+        Command::CopyLink,
+        ExportCommand::CopyEmbedCode(EmbedKind::Iframe).into(),
+        ExportCommand::CopyEmbedCode(EmbedKind::CustomElement).into(),
+        Command::Exercise(ExerciseCommand::CopyLink(exercise)),
+    ];
+    Vec::from(commands.map(|command| output_of(tab, command)))
+}
+
+/// The author's own files.
+fn saved_files(tab: &mut Tab) -> Vec<String> {
+    let commands = [
+        Command::QuickExport(QuickExport::Scenario),
+        WorkCommand::SaveBackup.into(),
+    ];
+    Vec::from(commands.map(|command| output_of(tab, command)))
+}
+
+#[track_caller]
+fn assert_reveal(texts: &[String], marker: &str, is_expected: bool) {
+    for text in texts {
+        assert_eq!(reveals(text, marker), is_expected, "{marker} in {text}");
+    }
+}
+
+fn figures_and_reports(tab: &mut Tab, experiment: &str) -> Vec<String> {
     let view = exportable_views(&tab.session(), &[]).remove(0);
     let mut commands = vec![ExportCommand::Slides(
         SlideFormat::Pdf,
@@ -92,7 +128,6 @@ fn figures_and_reports(tab: &mut Tab) -> Vec<String> {
             let options = ExportOptions {
                 format,
                 animated: is_on,
-                speaker_notes: is_on,
                 link: true,
                 ..ExportOptions::figure()
             };
@@ -116,7 +151,7 @@ fn figures_and_reports(tab: &mut Tab) -> Vec<String> {
     );
     texts.push(printable_figure_html(&tab.session(), SITE));
     tab.run(Command::AddRunToReport);
-    tab.run(ExperimentCommand::Open(Some(EXPERIMENT.into())).into());
+    tab.run(ExperimentCommand::Open(Some(experiment.into())).into());
     tab.wait_until(|tab| !tab.page.experiment.is_running());
     for format in [ExportFormat::Svg, ExportFormat::Png, ExportFormat::Pdf] {
         texts.push(output_of(tab, ExperimentCommand::SaveChart(format).into()));
@@ -128,80 +163,85 @@ fn figures_and_reports(tab: &mut Tab) -> Vec<String> {
 }
 
 #[test]
-fn no_figure_report_or_address_has_the_tests_or_their_solution() {
-    let mut tab = open_program(true);
+fn a_program_leaves_only_in_links_and_its_tests_only_in_saved_files() {
+    for has_tests in [false, true] {
+        let mut tab = open_program(has_tests);
+        tab.reload();
+        let program = tab.session().document.program().unwrap();
+        assert_eq!(
+            (program.source, program.tests),
+            (PROGRAM, has_tests.then_some(TESTS))
+        );
+        assert_reveal(&saved_files(&mut tab), "SECRET", has_tests);
+
+        let links = links(&mut tab);
+        assert_reveal(&links, "SOLUTION", true);
+        assert_reveal(&links, "SECRET", false);
+        assert_contains(tab.notice(), "It contains your program");
+        let reader = Tab::open(&tab.share());
+        assert_eq!(reader.scenario()["acts"], tab.scenario()["acts"]);
+
+        let figures = figures_and_reports(&mut tab, EXPERIMENT);
+        assert_reveal(&figures, "SOLUTION", false);
+        assert_reveal(&figures, "SECRET", false);
+    }
+}
+
+fn run_with_notes() -> serde_json::Value {
+    json!({
+        "format": "lightcone/1", "lab": "vector-clocks",
+        "acts": [{"at_ms": 5, "act": {"request": {"node": "P1", "op": "send", "args": {"to": "P2"}}}}],
+        "steps": [{"event": "send P1", "says": "P1 sends.", "notes": "SECRET"}],
+    })
+}
+
+#[test]
+fn speaker_notes_leave_only_in_saved_files_and_the_link_that_names_them() {
+    let mut tab = Tab::open("");
+    tab.open_file("talk.lightcone.json", run_with_notes().to_string());
+    tab.go_to_end();
     tab.reload();
-    assert_eq!(tab.session().document.program().unwrap().tests, Some(TESTS));
-    for text in figures_and_reports(&mut tab) {
-        assert!(
-            !reveals(&text, "SECRET") && !reveals(&text, "SOLUTION"),
-            "{text}"
-        );
-    }
-    assert_eq!(editor(&tab).program_notice(), None);
+    assert_reveal(&saved_files(&mut tab), "SECRET", true);
+    assert_reveal(&links(&mut tab), "SECRET", false);
+
+    tab.run(Command::CopyLinkWithNotes);
+    let link = tab.clipboard();
+    let mut speaker = Tab::open(&link[link.find('#').unwrap()..]);
+    speaker.go_to_end();
+    speaker.reload();
+    assert_eq!(speaker.scenario()["steps"][0]["notes"], "SECRET");
+    assert!(!reveals(&speaker.browser.current_url(), "SECRET"));
+
+    let experiment = "vary delay 5 10\nmeasure messages\nP1 send P2\n";
+    assert_reveal(&figures_and_reports(&mut tab, experiment), "SECRET", false);
 }
 
 #[test]
-fn dialogs_say_when_a_file_has_the_program() {
-    let mut tab = open_program(false);
-    assert!(reveals(
-        figures_and_reports(&mut tab).last().unwrap(),
-        "SOLUTION"
-    ));
-    assert_contains(
-        &figure_notice(&tab.session().document.scenario()).unwrap(),
-        "contains your program",
-    );
-    assert_contains(
-        editor(&tab).program_notice().unwrap(),
-        "contain the program",
-    );
-}
-
-#[test]
-fn whatever_has_the_tests_says_so() {
-    let mut tab = open_program(true);
-    tab.run(Command::Exercise(ExerciseCommand::Open));
-    let exercise = tab.page.documents.exercise_id.unwrap();
-    for command in [
-        Command::CopyLink,
-        Command::QuickExport(QuickExport::Scenario),
-        ExportCommand::CopyEmbedCode(EmbedKind::Iframe).into(),
-        ExportCommand::CopyEmbedCode(EmbedKind::CustomElement).into(),
-        Command::Exercise(ExerciseCommand::CopyLink(exercise)),
-        WorkCommand::SaveBackup.into(),
+fn a_lesson_keeps_its_notes_out_of_the_address_and_its_links() {
+    let scenario = format!("```scenario\n{}\n```", run_with_notes());
+    for private in [
+        "```do\nload vector-clocks/textbook\n```\n```notes\nSECRET\n```",
+        &scenario,
     ] {
-        assert!(
-            reveals(&output_of(&mut tab, command.clone()), "SECRET"),
-            "{command:?}"
+        let mut tab = Tab::open("");
+        tab.open_file(
+            "lesson.md",
+            format!("---\ntitle: T\n---\n## Look\n{private}\n"),
         );
-        assert_contains(tab.notice(), "tests file");
+        tab.reload();
+        assert_contains(&player(&tab).guide.text, "SECRET");
+        for command in [Command::CopyLink, Command::Guide(GuideCommand::CopyLink)] {
+            assert_reveal(&[output_of(&mut tab, command.clone())], "SECRET", false);
+            tab.run(command);
+            let link = tab.clipboard();
+            let student = Tab::open(&link[link.find('#').unwrap()..]);
+            assert_eq!(player(&student).guide.steps[0].title, "Look");
+        }
     }
 }
 
 #[test]
-fn a_chart_reopens_with_its_program_or_warns() {
-    let values = |tab: &mut Tab| {
-        tab.wait_until(|tab| !tab.page.experiment.is_running());
-        let (_, results) = tab.page.experiment.current.as_ref().unwrap();
-        Vec::from_iter(
-            results
-                .outcomes
-                .iter()
-                .map(|outcome| outcome.values.clone()),
-        )
-    };
-    let mut tab = open_program(false);
-    tab.run(ExperimentCommand::Open(Some(EXPERIMENT.into())).into());
-    let before = values(&mut tab);
-    tab.run(ExperimentCommand::SaveChart(ExportFormat::Svg).into());
-    let (name, chart) = tab.take_download();
-    let mut other = Tab::open("");
-    other.open_file(&name, chart);
-    assert_eq!(values(&mut other), before);
-    assert_eq!(other.session().document.program().unwrap().source, PROGRAM);
-    assert_eq!(other.notice(), "");
-
+fn a_chart_without_its_program_says_so_when_it_is_opened() {
     let mut other = Tab::open("");
     other.paste(&EXPERIMENT.replace("P1 greet", "wait 10"));
     assert_contains(other.notice(), "does not contain its program");

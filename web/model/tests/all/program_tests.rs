@@ -1,10 +1,10 @@
 //! The Test button, tests files and feedback.
 
 use crate::tab::Tab;
-use lightcone_export::picture::source::public_source;
 use lightcone_grading::{TestRunner, TestStatus};
 use lightcone_model::features::program::{ProgramCommand, current_rejected_edit};
 use lightcone_model::page::command::Command;
+use lightcone_scenario::Shared;
 
 /// Its scenario makes no requests, which keeps the search short.
 const LOCK: &str = "PROCESSES = 1
@@ -72,8 +72,8 @@ fn feedback_is_not_checked_until_its_tests_file_is_opened() {
     let TestStatus::Failed { run: Some(run), .. } = &report.tests[0].status else {
         panic!("{report:?}")
     };
-    tab.open_file("race.lightcone.json", &run.public_scenario);
-    let source = public_source(&tab.session().document.scenario());
+    tab.open_file("race.lightcone.json", run.public_scenario.text());
+    let source = Shared::for_figure(&tab.session().document.scenario());
     assert_eq!(source, None, "a figure does not give away a tests file");
     let summary = run_tests(&mut tab);
     assert!(

@@ -178,9 +178,6 @@ impl Component for ReportDialog {
                     !draft.omits_links,
                     on_edit.reform(|e: Event| ReportEdit::OmitLinks(!is_checked(&e))),
                 ) }
-                if let Some(notice) = editor.program_notice() {
-                    <p class="contents">{ notice }</p>
-                }
                 { render_sections(&editor, &on_edit) }
                 if let Some(section) = draft.sections.get(editor.selected) {
                     if draft.sections.len() > 1 {

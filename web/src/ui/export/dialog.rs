@@ -5,11 +5,11 @@ use super::figures::{ComparisonExport, FileExport, SlidesExport, ViewExport};
 use super::options::use_options;
 use crate::ui::controls::{manual_link, segmented_buttons, send, use_modal};
 use lightcone_model::Model;
+use lightcone_model::features::export::figure_notice;
 use lightcone_model::features::export::{ExportCommand, ExportOptions};
 use lightcone_model::features::imported::ImportedFile;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::screen::ViewId;
-use lightcone_model::persistence::outgoing::figure_notice;
 use yew::prelude::*;
 
 #[derive(Clone, Copy, PartialEq)]

@@ -12,7 +12,7 @@ use lightcone_export::ExportFormat;
 use lightcone_model::Model;
 use lightcone_model::features::export::{
     CAPTION_LINK_CHARS, ExportCommand, ExportOptions, ExportRange, QuickExport, SentenceFormat,
-    caption_link, has_marks, speaker_notes_status,
+    caption_link, has_marks,
 };
 use lightcone_model::page::command::Command;
 use lightcone_model::session::{Session, parse_millis_as_us};
@@ -78,7 +78,7 @@ pub(super) fn MoreOptions(props: &Props) -> Html {
                 if *has_copied {
                     <p class="says" role="status">{ props.notice.clone() }</p>
                 }
-                { appearance_rows(&s, options, on_change) }
+                { appearance_rows(options, on_change) }
             }
             { range_rows(&s, options, on_change) }
             { data_row(&s, on_command) }
@@ -149,17 +149,10 @@ fn text_row(s: &Session, options: ExportOptions, on_change: &OptionsHandle) -> H
     labelled_row("Show", ticks)
 }
 
-fn appearance_rows(s: &Session, options: ExportOptions, on_change: &OptionsHandle) -> Html {
+fn appearance_rows(options: ExportOptions, on_change: &OptionsHandle) -> Html {
     let tick = |name, checked, set| option_checkbox(name, checked, on_change, set);
     let on_orientation = on_change.edit(|next, orientation| next.orientation = orientation);
     let animated = tick("Animated", options.animated, |next, on| next.animated = on);
-    let notes = tick(
-        "Include speaker notes",
-        options.speaker_notes,
-        |next, on| {
-            next.speaker_notes = on;
-        },
-    );
     html! {
         <>
             if options.has_orientation() {
@@ -169,10 +162,6 @@ fn appearance_rows(s: &Session, options: ExportOptions, on_change: &OptionsHandl
             { scale_row(options, on_change) }
             if options.format == ExportFormat::Svg {
                 { labelled_row("Motion", animated) }
-            }
-            if let Some(status) = speaker_notes_status(s, &options) {
-                { labelled_row("Notes", notes) }
-                <p class="says" role="status">{ status }</p>
             }
         </>
     }

@@ -100,7 +100,7 @@ pub(crate) fn Header(
             if is_narrow {
                 { menu_item("Present", "", PRESENT, on_command) }
             }
-            { share_items(on_command) }
+            { share_items(s.run().scenario().has_speaker_notes(), on_command) }
             <hr/>
             { run_menu_items(&s, on_command) }
         </>
@@ -208,11 +208,14 @@ fn lab_choice(
     menu_choice(lab.summary().title, is_current, command, on_command)
 }
 
-fn share_items(on_command: &Callback<Command>) -> Html {
+fn share_items(has_notes: bool, on_command: &Callback<Command>) -> Html {
     let embed = |text, kind| menu_item(text, "", ExportCommand::CopyEmbedCode(kind), on_command);
     html! {
         <>
             { menu_item("Copy link", "", Command::CopyLink, on_command) }
+            if has_notes {
+                { menu_item("Copy link with speaker notes", "", Command::CopyLinkWithNotes, on_command) }
+            }
             { embed("Copy as <iframe>", EmbedKind::Iframe) }
             { embed("Copy as <lightcone-run>", EmbedKind::CustomElement) }
         </>

@@ -3,7 +3,7 @@
 use super::png::{SIGNATURE as PNG_START, chunk, crc};
 use lightcone_base::decode::{DecodedText, decode};
 use lightcone_diagram::svg::{SCENARIO_ID, escape};
-use lightcone_scenario::Scenario;
+use lightcone_scenario::Shared;
 
 /// The start of a PNG's last chunk. The source goes just before it.
 const PNG_END: &[u8] = b"\0\0\0\0IEND";
@@ -15,31 +15,9 @@ const PDF_START: &[u8] = b"%PDF-";
 const PDF_END: &[u8] = b"\nstartxref";
 const PDF_LABEL: &[u8] = b"\n%lightcone-source ";
 
-/// The source for a figure of a run, without speaker notes. `None` if the run has a tests file,
-/// which may be secret.
-pub fn public_source(scenario: &Scenario) -> Option<String> {
-    (!has_tests(scenario)).then(|| without_speaker_notes(scenario.clone()).to_json())
-}
-
-pub fn has_tests(scenario: &Scenario) -> bool {
-    scenario
-        .lab
-        .spec()
-        .program
-        .is_some_and(|program| program.tests.is_some())
-}
-
-/// The scenario as an audience may read it.
-pub fn without_speaker_notes(mut scenario: Scenario) -> Scenario {
-    for step in &mut scenario.steps {
-        step.notes.clear();
-    }
-    scenario
-}
-
 /// Adds a source to a finished PNG or PDF. Other files stay as they are.
-pub fn attach(mut file: Vec<u8>, source: Option<&str>) -> Vec<u8> {
-    let (end, addition) = match source {
+pub fn attach(mut file: Vec<u8>, source: Option<&Shared>) -> Vec<u8> {
+    let (end, addition) = match source.map(Shared::text) {
         Some(source) if file.starts_with(PNG_START) => (PNG_END, png_chunk(source)),
         Some(source) if file.starts_with(PDF_START) => (PDF_END, pdf_comment(source)),
         _ => return file,
@@ -50,24 +28,13 @@ pub fn attach(mut file: Vec<u8>, source: Option<&str>) -> Vec<u8> {
     file
 }
 
-/// Adds a source to an SVG that Lightcone wrote, or replaces the one that it has.
-pub fn attach_to_svg(svg: String, source: Option<&str>) -> String {
+/// Adds a source to an SVG that Lightcone wrote.
+pub fn attach_to_svg(svg: String, source: Option<&Shared>) -> String {
     let (Some(source), Some((head, body))) = (source, svg.split_once("<defs>")) else {
         return svg;
     };
-    let head = head.split_once("<metadata").map_or(head, |(head, _)| head);
-    let source = escape(source);
+    let source = escape(source.text());
     format!("{head}<metadata id=\"{SCENARIO_ID}\">{source}</metadata>\n<defs>{body}")
-}
-
-/// Removes the source from an SVG that Lightcone wrote.
-pub fn detach_from_svg(mut svg: String) -> String {
-    if let Some(end) = svg.find("<defs>")
-        && let Some(start) = svg[..end].find("<metadata")
-    {
-        svg.replace_range(start..end, "");
-    }
-    svg
 }
 
 /// Like [`decode`], but the text of a PNG or PDF is its attached source.

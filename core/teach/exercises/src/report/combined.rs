@@ -4,6 +4,7 @@ use crate::document::{Document, FIGURE_SCALE_MIN, SMALL_SIZE, TEXT_SIZE, TEXT_WI
 use lightcone_base::table::TextTable;
 use lightcone_diagram::scene::Scene;
 use lightcone_export::picture::Page;
+use lightcone_scenario::Shared;
 
 pub(super) const QUESTIONS_HEADING: &str = "Happened-before questions";
 pub(super) const SCRIPT_HEADING: &str = "Script";
@@ -18,11 +19,11 @@ const SYSTEM_HEIGHT_MAX: f32 = 800.0;
 /// The text that reproduces a section.
 #[derive(Debug)]
 pub(super) enum Source {
-    /// `None` if it has a tests file.
-    Scenario(Option<String>),
+    /// `None` if it has the user's own program.
+    Scenario(Option<Shared>),
     Experiment(String),
     /// A picture that the user has chosen, and the scenario that it may pass on.
-    Picture(Option<String>),
+    Picture(Option<Shared>),
 }
 
 impl Source {
@@ -36,13 +37,15 @@ impl Source {
     pub(super) fn no_link_text(&self) -> &'static str {
         match self {
             Source::Scenario(None) => {
-                "This run has no link, because that would contain its tests file."
+                "This run has no link, because that would contain its program."
             }
             Source::Picture(None) => "",
             Source::Scenario(Some(_)) | Source::Picture(Some(_)) => {
                 "This run is too long for a link. Hand in its scenario file with the report."
             }
-            Source::Experiment(_) => "This experiment is too long for a link, or has a tests file.",
+            Source::Experiment(_) => {
+                "This experiment is too long for a link, or has its own program."
+            }
         }
     }
 }
@@ -87,7 +90,7 @@ impl ReportSection {
     }
 
     /// A section with nothing but a picture, which may have several pages.
-    pub fn picture(pages: Vec<Scene>, scenario: Option<String>) -> Self {
+    pub fn picture(pages: Vec<Scene>, scenario: Option<Shared>) -> Self {
         ReportSection {
             source: Source::Picture(scenario),
             ..ReportSection::experiment("", pages, Vec::new())

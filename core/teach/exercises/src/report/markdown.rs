@@ -24,7 +24,7 @@ impl CombinedReport {
                 files.push((format!("{prefix}figure-{n}.svg"), picture));
             }
             if let Source::Scenario(Some(json)) | Source::Picture(Some(json)) = &section.source {
-                files.push((format!("{prefix}run.lightcone.json"), json.clone()));
+                files.push((format!("{prefix}run.lightcone.json"), json.text().into()));
             }
         }
         zip(&files)

@@ -4,6 +4,7 @@
 //! Readable fields follow. `k` is the xxHash32 of everything before it, as eight hex digits.
 
 use super::pack;
+use lightcone_scenario::Shared;
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use xxhash_rust::xxh32::xxh32;
 
@@ -32,8 +33,8 @@ pub fn checksum(text: &str) -> String {
 }
 
 /// Writes a link to a run. `extra_fields` has further fields, such as the cursor and view settings.
-pub fn write_fragment(lab: &str, scenario: &str, extra_fields: &[(&str, String)]) -> String {
-    let packed = pack(scenario);
+pub fn write_fragment(lab: &str, scenario: &Shared, extra_fields: &[(&str, String)]) -> String {
+    let packed = pack(&scenario.json_line());
     let mut link = format!("v={VERSION}&lab={}&z={packed}", percent_encode(lab));
     for (key, value) in extra_fields {
         link += &format!("&{key}={}", percent_encode(value));

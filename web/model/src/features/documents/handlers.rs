@@ -6,11 +6,11 @@ use crate::features::export::{self, short_link};
 use crate::page::command::Command;
 use crate::page::platform::FigureFile;
 use crate::page::{Message, Page};
-use crate::persistence::outgoing::{Channel, outgoing};
 use crate::persistence::share_link::{self, Link};
 use crate::persistence::work::{Item, Kind, Version};
 use lightcone_diagram::svg;
 use lightcone_diagram::theme::Theme;
+use lightcone_scenario::{Audience, Shared};
 use lightcone_script::experiment::Results;
 use lightcone_split::split_point;
 use std::cell::{Cell, RefCell};
@@ -86,9 +86,12 @@ pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
             *page.documents.html_to_print.borrow_mut() = Some(format!("<figure>{sheet}</figure>"));
             page.platform.print();
         }
-        ExerciseCommand::CopyLink(exercise_id) => {
-            page.copy_run("link", &exercise_link(page, exercise_id))
-        }
+        ExerciseCommand::CopyLink(exercise_id) => match exercise_link(page, exercise_id) {
+            Some(link) => page.copy_run("link", &link),
+            None => page
+                .notices
+                .error("This run cannot be shared without its tests.".into()),
+        },
     }
 }
 
@@ -101,7 +104,7 @@ pub(crate) fn show_report_dialog(page: &mut Page, open: bool) {
 #[split_point("tools")]
 pub(crate) fn add_open_run(page: &mut Page) {
     let content = Content::Run(Rc::new(SavedRun::of(&page.store.read())));
-    let section = Section::new(content, short_link(&page.store.read(), Channel::FIGURE));
+    let section = Section::new(content, short_link(&page.store.read(), Audience::Onlooker));
     add_section(page, section);
 }
 
@@ -109,21 +112,11 @@ pub(crate) fn add_open_run(page: &mut Page) {
 #[split_point("tools")]
 pub(crate) fn add_picture(page: &mut Page, picture: Rc<SavedPicture>) {
     let link = if picture.has_scenario() {
-        short_link(&page.store.read(), Channel::FIGURE)
+        short_link(&page.store.read(), Audience::Onlooker)
     } else {
         None
     };
-    let is_program = page.store.read().document.program().is_some();
-    add_section(
-        page,
-        Section::new(
-            Content::Picture {
-                picture,
-                is_program,
-            },
-            link,
-        ),
-    );
+    add_section(page, Section::new(Content::Picture { picture }, link));
 }
 
 /// Puts an experiment into the report and opens the dialog. The fragment has no `#`.
@@ -155,17 +148,18 @@ pub(crate) fn open_linked_exercise(page: &mut Page) {
 }
 
 /// A link to an exercise. It contains the run unless that is random.
-fn exercise_link(page: &Page, exercise_id: ExerciseId) -> String {
+fn exercise_link(page: &Page, exercise_id: ExerciseId) -> Option<String> {
     let scenario = page.store.read().document.scenario();
     let base = page.platform.base_url();
     let lab = scenario.lab.spec().id;
     if !exercise_id.uses_open_run && scenario.lab.spec().program.is_none() {
-        return format!("{base}#lab={lab}&x={}", exercise_id.to_link_value());
+        return Some(format!(
+            "{base}#lab={lab}&x={}",
+            exercise_id.to_link_value()
+        ));
     }
-    let public = outgoing(&scenario, Channel::Readers).expect("the user has asked for a link");
+    let shared = Shared::new(&scenario, Audience::Reader)?;
     let params = [("t", "0".to_string()), ("x", exercise_id.to_link_value())];
-    format!(
-        "{base}#{}",
-        share_link::write_fragment(lab, &public.scenario.to_json_line(), &params)
-    )
+    let fragment = share_link::write_fragment(lab, &shared, &params);
+    Some(format!("{base}#{fragment}"))
 }

@@ -4,6 +4,7 @@
 //! The *current* section is the run or experiment from which the dialog was opened. It need not be
 //! in the draft, and is not always the *selected* section, which edits apply to.
 
+mod migrations;
 mod picture;
 mod section;
 
@@ -282,20 +283,6 @@ impl ReportEditor {
     /// Whether the dialog was opened from something that is not in the report.
     pub fn lacks_current(&self) -> bool {
         self.current.is_some() && self.current_index().is_none()
-    }
-
-    /// Says which files contain a program.
-    pub fn program_notice(&self) -> Option<&'static str> {
-        let mut sections = self.draft.sections.iter();
-        if !sections.any(|section| section.gives_away_program(&*self.platform)) {
-            None
-        } else if self.draft.omits_links {
-            Some("The ZIP file contains each run's program. The PDF does not.")
-        } else {
-            Some(
-                "The links and the ZIP file contain the program. Anyone who has the report can read it.",
-            )
-        }
     }
 
     /// `None` unless the selected section is a run that can be drawn.

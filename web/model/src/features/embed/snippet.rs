@@ -1,17 +1,17 @@
 //! HTML that embeds the run in another page.
 
 use crate::features::export::{EmbedKind, short_link};
-use crate::persistence::outgoing::Channel;
 use crate::session::Session;
 use lightcone_base::json::millis_text;
 use lightcone_diagram::svg::escape;
+use lightcone_scenario::Audience;
 
 const EMBEDDED_PARTS: &str = "diagram,transport";
 const HEIGHT_PX: u32 = 480;
 
 /// `base_url` is the page's URL without query and fragment.
 pub fn embed_html(s: &Session, base_url: &str, kind: EmbedKind) -> String {
-    let link = short_link(s, Channel::Readers).unwrap_or_default();
+    let link = short_link(s, Audience::Reader).unwrap_or_default();
     let at_ms = millis_text(s.player.playback.now_us());
     let title = escape(&s.title());
     match kind {

@@ -18,10 +18,10 @@ use crate::page::command::Command;
 use crate::page::jobs::{Job, WorkerMessage};
 use crate::page::platform::Worker;
 use crate::page::{NO_WORKERS_MESSAGE, Page, Progress, SAVE_FILE_BUTTON, WorkerRole};
-use crate::persistence::outgoing::{Channel, copy_notice};
 use crate::persistence::share_link::WRITTEN_CHARS_MAX;
 use crate::session::Session;
 use lightcone_analysis::time_series;
+use lightcone_scenario::Audience;
 use lightcone_split::split_point;
 
 /// An export in progress.
@@ -163,8 +163,11 @@ pub(crate) fn quick_export(page: &mut Page, format: QuickExport) {
                 &format!("{name}.lightcone.json"),
                 "application/json",
             );
-            if let Some(content) = copy_notice(&s.document.scenario()) {
-                page.notices.info(format!("Saved the file. {content}"));
+            let scenario = s.document.scenario();
+            if scenario.has_hidden_tests() || scenario.has_speaker_notes() {
+                let notice = "Saved your own copy, with its speaker notes and tests file. For \
+                              students, use Copy link.";
+                page.notices.info(notice.into());
             }
         }
         QuickExport::Metrics => {
@@ -271,7 +274,7 @@ pub(crate) fn on_worker_message(page: &mut Page, report: WorkerMessage) {
 }
 
 fn copy_embed_code(page: &mut Page, snippet: EmbedKind) {
-    let link = short_link(&page.store.read(), Channel::Readers);
+    let link = short_link(&page.store.read(), Audience::Reader);
     if link.is_none_or(|link| link.len() > WRITTEN_CHARS_MAX) {
         page.notices
             .info("This run is too long to embed as a link. Save it as a file instead.".into());

@@ -247,10 +247,10 @@ fn highlights_do_not_depend_on_how_far_the_run_has_played() {
 #[test]
 fn a_changed_run_is_linked_in_full() {
     let mut s = finished_session();
-    assert!(!short_link(&s, Channel::FIGURE).unwrap().contains("z="));
+    assert!(!short_link(&s, Audience::Onlooker).unwrap().contains("z="));
     s.apply_action_json(r#"{"crash":{"node":"P2"}}"#)
         .expect("the action is valid");
-    let link = short_link(&s, Channel::FIGURE).unwrap();
+    let link = short_link(&s, Audience::Onlooker).unwrap();
     assert!(share_link::holds_run(&link) && link.contains("&z="));
 }
 

@@ -80,6 +80,16 @@ impl GuideState {
         Some(format!("{}.{}", player.source, player.current_step + 1))
     }
 
+    /// The same for a link that others get, to whom a text in this browser is of no use.
+    pub(crate) fn shared_url_value(&self) -> Option<String> {
+        let player = self.player.as_ref()?.0.borrow();
+        if !matches!(player.source, GuideSource::Stored(_)) || player.guide.leak.is_some() {
+            return self.url_value();
+        }
+        let source = GuideSource::from_text(&player.guide.handout);
+        Some(format!("{source}.{}", player.current_step + 1))
+    }
+
     pub(crate) fn clear_animation_goal(&mut self) {
         self.animation_goal = None;
     }

@@ -16,7 +16,8 @@ pub enum GuideSource {
     File(String),
     /// The text itself.
     Packed(String),
-    /// The hash of a text that is too long for the address and is kept in the browser.
+    /// The hash of a text that is kept in the browser, because it is too long for the address or
+    /// has private parts.
     Stored(String),
 }
 
@@ -51,8 +52,12 @@ impl GuideSource {
         if packed.len() <= PACKED_CHARS_MAX {
             GuideSource::Packed(packed)
         } else {
-            GuideSource::Stored(hash(text))
+            GuideSource::stored(text)
         }
+    }
+
+    pub(crate) fn stored(text: &str) -> GuideSource {
+        GuideSource::Stored(hash(text))
     }
 
     /// The id of the answers to this guide. For a file, it is the id that releases used.

@@ -4,7 +4,7 @@ mod testing;
 mod tests_file;
 
 pub use testing::TestRun;
-pub(crate) use testing::{has_hidden_tests, on_tests_message};
+pub(crate) use testing::on_tests_message;
 
 use super::{ProgramCommand, opening_scenario};
 use crate::page::command::Command;

@@ -262,6 +262,7 @@ impl Command {
             Command::Menu(Some(menu)) => CHANGES.about(menu_subject(menu.target)).needing_panels(),
             Command::Menu(None)
             | Command::CopyLink
+            | Command::CopyLinkWithNotes
             | Command::CopyText(..)
             | Command::Refuse(_)
             | Command::DiagramOnly => VIEWS,

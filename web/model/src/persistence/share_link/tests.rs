@@ -1,4 +1,4 @@
-use super::{Link, LinkTarget, lab_id_in_json, percent_encode, write_fragment};
+use super::{Link, LinkTarget, lab_id_in_json, percent_encode};
 use crate::session::Session;
 use lightcone_diagram::lay_out;
 use lightcone_labs::{self as labs, BUILT_IN};
@@ -294,4 +294,9 @@ proptest! {
         let (s, _) = Session::from_link(BUILT_IN, scenario, &link);
         let _ = lay_out(s.run(), s.index(), &s.diagram_view(800.0, 300.0), s.frame());
     }
+}
+
+/// Also writes scenarios that no page would.
+fn write_fragment(lab: &str, json: &str, fields: &[(&str, String)]) -> String {
+    super::write_fragment(lab, &lightcone_scenario::Shared::script(json), fields)
 }

@@ -2,6 +2,7 @@
 
 use lightcone_diagram::scene::{Scene, SceneItem, Shape};
 use lightcone_diagram::theme::ColourRole;
+use lightcone_scenario::Shared;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -9,7 +10,7 @@ pub struct SavedPicture {
     pub(super) heading: String,
     pages: Vec<SavedPage>,
     /// The scenario that a file of this picture would contain.
-    pub(super) scenario: Option<String>,
+    pub(super) scenario: Option<Shared>,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -21,7 +22,7 @@ struct SavedPage {
 }
 
 impl SavedPicture {
-    pub(crate) fn new(heading: &str, pages: &[Scene], scenario: Option<String>) -> SavedPicture {
+    pub(crate) fn new(heading: &str, pages: &[Scene], scenario: Option<Shared>) -> SavedPicture {
         let save = |page: &Scene| {
             let items = page.with_clip_applied().items.into_iter();
             SavedPage {

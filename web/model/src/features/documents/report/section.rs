@@ -1,10 +1,10 @@
 //! What a report stores of a run or an experiment.
 
 use super::SavedPicture;
+use super::migrations::{is_private, is_private_link};
 use crate::page::parts::Part;
 use crate::page::platform::Platform;
-use crate::persistence::outgoing::{json_has_tests, link_has_tests};
-use crate::persistence::share_link::{WRITTEN_CHARS_MAX, holds_run};
+use crate::persistence::share_link::WRITTEN_CHARS_MAX;
 use crate::session::Session;
 use crate::session::links::{AXIS_NAMES, CLOCK_LABEL_NAMES, DETAIL_NAMES, name_of, parse_name};
 use lightcone_diagram::scene::Scene;
@@ -154,10 +154,7 @@ impl SavedRun {
 pub(crate) enum Content {
     Run(Rc<SavedRun>),
     Experiment(Rc<Results>),
-    Picture {
-        picture: Rc<SavedPicture>,
-        is_program: bool,
-    },
+    Picture { picture: Rc<SavedPicture> },
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -187,7 +184,7 @@ impl Section {
         match (self.input.title.trim(), &self.content) {
             ("", Content::Run(run)) => &run.title,
             ("", Content::Experiment(results)) => &results.title,
-            ("", Content::Picture { picture, .. }) => &picture.heading,
+            ("", Content::Picture { picture }) => &picture.heading,
             (heading, _) => heading,
         }
     }
@@ -203,31 +200,14 @@ impl Section {
         match (&self.content, &other.content) {
             (Content::Run(a), Content::Run(b)) => a.fingerprint == b.fingerprint,
             (Content::Experiment(a), Content::Experiment(b)) => a.text == b.text,
-            (Content::Picture { picture: a, .. }, Content::Picture { picture: b, .. }) => a == b,
+            (Content::Picture { picture: a }, Content::Picture { picture: b }) => a == b,
             _ => false,
         }
     }
 
     fn public_link(&self, platform: &dyn Platform) -> Option<&String> {
         let fragment = self.link_fragment.as_ref();
-        fragment.filter(|fragment| !link_has_tests(platform.labs(), fragment))
-    }
-
-    /// Whether its link or its scenario file contains a program.
-    pub(super) fn gives_away_program(&self, platform: &dyn Platform) -> bool {
-        if let Some(run) = self.run() {
-            return run.is_program && !json_has_tests(&run.scenario);
-        }
-        if let Content::Picture {
-            picture,
-            is_program,
-        } = &self.content
-        {
-            return *is_program && picture.has_scenario();
-        }
-        // An experiment's link holds a run only to bring its program.
-        self.public_link(platform)
-            .is_some_and(|link| holds_run(link))
+        fragment.filter(|fragment| !is_private_link(platform.labs(), fragment))
     }
 
     pub(super) fn lay_out(&self, platform: &dyn Platform) -> Result<ReportSection, String> {
@@ -250,9 +230,10 @@ impl Section {
                 }
                 Ok(section)
             }
-            Content::Picture { picture, .. } => {
-                let mut section =
-                    ReportSection::picture(picture.scenes(), picture.scenario.clone());
+            Content::Picture { picture } => {
+                let mut scenario = picture.scenario.clone();
+                scenario.take_if(|scenario| is_private(scenario.text()));
+                let mut section = ReportSection::picture(picture.scenes(), scenario);
                 section.heading = self.heading().into();
                 section.caption.clone_from(&self.input.caption);
                 section.link = link;

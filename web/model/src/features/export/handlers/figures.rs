@@ -12,7 +12,6 @@ use crate::features::export::{
 use crate::page::command::Command;
 use crate::page::platform::{DeckFile, FigureFile};
 use crate::page::{Message, Page};
-use crate::persistence::outgoing::figure_source;
 use crate::session::Session;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::svg::write_plain;
@@ -25,6 +24,7 @@ use lightcone_export::picture::{tex, typst};
 use lightcone_figures::ViewName;
 use lightcone_figures::experiment::lay_out_figure;
 use lightcone_figures::slides::SlideFormat;
+use lightcone_scenario::Shared;
 use lightcone_script::experiment::Results;
 
 pub(super) fn export_diagram(page: &Page, options: &ExportOptions, destination: Destination) {
@@ -40,9 +40,9 @@ pub(super) fn export_diagram(page: &Page, options: &ExportOptions, destination: 
         paginate: Some(&|| picture.figure.pages()),
         title: &s.title(),
         stem: diagram_file_stem(&s, options),
-        // The diagram's SVG has its scenario already, with speaker notes on request.
+        // The diagram's SVG has its scenario already.
         source: if options.format != ExportFormat::Svg || destination == Destination::Report {
-            figure_source(&s.document.scenario())
+            Shared::for_figure(&s.document.scenario())
         } else {
             None
         },
@@ -117,7 +117,7 @@ pub(super) fn export_view(
             paginate: None,
             title,
             stem,
-            source: figure_source(&page.store.read().document.scenario()),
+            source: Shared::for_figure(&page.store.read().document.scenario()),
             write_svg: &|scene| write_plain(scene, options.theme, title),
         },
         options,
@@ -186,12 +186,7 @@ pub(super) fn export_file(page: &mut Page, options: &ExportOptions, destination:
     page.export.last_options = Some(*options);
 }
 
-pub(crate) fn save_chart(
-    page: &Page,
-    results: &Results,
-    format: ExportFormat,
-    source: Option<String>,
-) {
+pub(crate) fn save_chart(page: &Page, results: &Results, format: ExportFormat, source: Shared) {
     let options = ExportOptions {
         format,
         size: Some(FigurePreset::Page),
@@ -202,7 +197,7 @@ pub(crate) fn save_chart(
         paginate: None,
         title: &results.title,
         stem: results.measures[0].key.clone(),
-        source,
+        source: Some(source),
         write_svg: &|scene| write_plain(scene, options.theme, &results.title),
     };
     deliver(page, figure, &options, Destination::File);
@@ -216,7 +211,7 @@ struct Figure<'a> {
     /// The file's name without its extension.
     stem: String,
     /// The scenario or script as which an SVG, PNG or PDF reopens.
-    source: Option<String>,
+    source: Option<Shared>,
     write_svg: &'a dyn Fn(&Scene) -> String,
 }
 
@@ -235,7 +230,7 @@ fn deliver(page: &Page, figure: Figure<'_>, options: &ExportOptions, destination
     let text = || match format {
         ExportFormat::Tex => tex::write(&scene, theme, title),
         ExportFormat::Typst => typst::write(&scene, theme, title),
-        _ => attach_to_svg(write_svg(&scene), file.source.as_deref()),
+        _ => attach_to_svg(write_svg(&scene), file.source.as_ref()),
     };
     match (destination, format) {
         (Destination::ClipboardImage, _) => {
@@ -278,7 +273,7 @@ pub(super) fn save_slides(page: &mut Page, format: SlideFormat, theme: Theme, vi
                 theme,
                 title: s.title(),
                 stem: format!("{}-slides", file_stem(&s)),
-                source: figure_source(&s.document.scenario()),
+                source: Shared::for_figure(&s.document.scenario()),
             };
             page.platform
                 .download_slides(deck, page.callback(Message::error));

@@ -33,12 +33,16 @@ pub(crate) fn open_saved(page: &mut Page, answers: &Item) {
 
 /// The copy of the assignment that answers contain.
 fn own_assignment(page: &Page, answers: &Item) -> GuideSource {
-    source_for_text(page, &answers.assignment().unwrap_or_default())
+    source_for_text(page, &answers.assignment().unwrap_or_default(), false)
 }
 
-/// Stores the text if it is too long for the address.
-fn source_for_text(page: &Page, text: &str) -> GuideSource {
-    let source = GuideSource::from_text(text);
+/// Stores the text if it is too long for the address, or must not be seen there.
+fn source_for_text(page: &Page, text: &str, is_private: bool) -> GuideSource {
+    let source = if is_private {
+        GuideSource::stored(text)
+    } else {
+        GuideSource::from_text(text)
+    };
     if matches!(source, GuideSource::Stored(_)) {
         page.work.put(Item::new(Kind::Guide, "", text), Vec::new());
     }
@@ -106,9 +110,9 @@ pub(super) fn load_guide(page: &Page, source: GuideSource, step: usize, restored
                 .items(Some(Kind::Guide))
                 .iter()
                 .map(Item::body)
-                .find(|text| GuideSource::from_text(text) == source);
+                .find(|text| GuideSource::stored(text) == source);
             on_loaded(text.ok_or_else(|| {
-                "it was too long for this link; use Copy link in the guide, or its file".into()
+                "it is not stored in this browser; use Copy link in the guide, or its file".into()
             }));
         }
     }
@@ -217,14 +221,14 @@ pub(super) fn open_guide_text(
         }
     };
     page.guide.is_loading = false;
-    let public_text = if answer.is_some() {
-        text
-    } else {
-        &guide.handout
+    let text = if answer.is_some() { text } else { &guide.text };
+    let is_private = match &answer {
+        Some(answer) => source.is_none() && answer.programs(&guide).iter().any(Option::is_some),
+        None => guide.text != guide.handout || guide.leak.is_some(),
     };
     let source = source
         .filter(|s| !matches!(s, GuideSource::Packed(_)))
-        .unwrap_or_else(|| source_for_text(page, public_text));
+        .unwrap_or_else(|| source_for_text(page, text, is_private));
 
     let chosen = page.guide.chosen_answers.take();
     let chosen_item = chosen.and_then(|version| page.work.get(version));
@@ -240,7 +244,7 @@ pub(super) fn open_guide_text(
 
     // An answer opens as it was handed in. Only a reload or the start screen continues with the
     // changes made since.
-    let key = AnswersKey::new(&source, &guide, &page.platform.base_url());
+    let key = AnswersKey::new(&source, &guide, text, &page.platform.base_url());
     let mut changes = chosen_item.clone();
     if changes.is_none() && restored {
         changes = page

@@ -15,10 +15,20 @@ pub(super) struct AnswersKey {
 impl AnswersKey {
     /// Courses on one server share their storage, and may use the same relative path. One course
     /// may also reuse a file's name for its next assignment.
-    pub(super) fn new(source: &GuideSource, guide: &Guide, base_url: &str) -> AnswersKey {
+    pub(super) fn new(
+        source: &GuideSource,
+        guide: &Guide,
+        text: &str,
+        base_url: &str,
+    ) -> AnswersKey {
         let GuideSource::File(path) = source else {
+            // The answers to a text stay the same, whether or not the address may hold it.
+            let id = match source {
+                GuideSource::Stored(_) => GuideSource::from_text(text).work_id(),
+                _ => source.work_id(),
+            };
             return AnswersKey {
-                id: source.work_id(),
+                id,
                 guide: source.to_string(),
             };
         };

@@ -18,7 +18,7 @@ pub struct TestRun {
     pub program: Program,
     pub report: TestReport,
     pub is_running: bool,
-    has_hidden_tests: bool,
+    lacks_rules: bool,
     /// Why the tests ended early.
     error: Option<String>,
     /// The test whose failing run was opened last.
@@ -28,10 +28,7 @@ pub struct TestRun {
 impl TestRun {
     pub fn summary(&self) -> String {
         let report = &self.report;
-        let has_points = report
-            .tests
-            .iter()
-            .any(|test| test.max_points != 1.0 && !test.is_unchecked());
+        let has_points = report.tests.iter().any(|test| test.max_points != 1.0);
         let points = if has_points {
             format!(" ({} of {} points)", report.points(), report.max_points())
         } else {
@@ -40,7 +37,7 @@ impl TestRun {
         match &self.error {
             Some(error) => format!("The tests did not finish. {error}"),
             None if self.is_running => "Testing…".into(),
-            None if self.has_hidden_tests => "The assignment’s rules were not checked, because \
+            None if self.lacks_rules => "The assignment’s rules were not checked, because \
                                               this run does not include them. Open the tests file \
                                               to check them. The results below are only for the \
                                               program’s own scenarios."
@@ -50,8 +47,8 @@ impl TestRun {
     }
 }
 
-/// The link to a graded run has a tests file without tests.
-pub(crate) fn has_hidden_tests(lab: &dyn Lab) -> bool {
+/// A link has a tests file without its rules and scenarios.
+pub(super) fn lacks_rules(lab: &dyn Lab) -> bool {
     lab.spec()
         .program
         .is_some_and(|program| program.tests.is_some())
@@ -63,12 +60,8 @@ pub(super) fn start(page: &mut Page) {
     let Some(program) = lab.spec().program else {
         return;
     };
-    let has_hidden_tests = has_hidden_tests(lab);
-    let tests = if has_hidden_tests {
-        None
-    } else {
-        program.tests
-    };
+    let lacks_rules = lacks_rules(lab);
+    let tests = if lacks_rules { None } else { program.tests };
     let [processes, tests] = [program.processes, tests].map(|text| text.map(String::from));
     page.store.view(|s| s.player_mut().playback.pause());
     page.notices.dismiss();
@@ -77,7 +70,7 @@ pub(super) fn start(page: &mut Page) {
         program,
         report,
         is_running: true,
-        has_hidden_tests,
+        lacks_rules,
         error: None,
         opened: None,
     }));

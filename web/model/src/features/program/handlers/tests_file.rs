@@ -1,6 +1,6 @@
 //! Tells tests files from programs, and attaches them to the open program.
 
-use super::testing::has_hidden_tests;
+use super::testing::lacks_rules;
 use super::{
     apply_program_source, close_tests, current_rejected_edit, open_program, rebuild_with_program,
 };
@@ -112,7 +112,7 @@ fn describe_load_error(error: ProgramError) -> String {
 fn switch_to(page: &mut Page, lab: &'static dyn Lab) {
     // The editor may have a text that does not load. Opening a run would discard it.
     let rejected_text = current_rejected_edit(page).map(|rejected| rejected.text.clone());
-    let is_graded_run = has_hidden_tests(page.store.read().lab());
+    let is_graded_run = lacks_rules(page.store.read().lab());
 
     close_tests(page);
     if is_graded_run {
