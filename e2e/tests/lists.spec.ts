@@ -1,7 +1,7 @@
 // Every choice of every list in a form, made through the list itself.
 import type { Locator, Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, frames, start } from '../helpers.ts';
+import { atEnd, frames, scriptText, start } from '../helpers.ts';
 import { button, choose, headerCommand, openMoreExportOptions, openTool, showSection } from '../screen.ts';
 
 const choicesOf = (list: Locator) => list.locator('option:enabled').allTextContents();
@@ -35,12 +35,11 @@ test('a new run has the chosen number of processes in every lab', async ({ page 
       await counts.selectOption({ label: count });
       await button(dialog, 'Create run').click();
       await expect(dialog).toBeHidden();
-      // The processes that are counted have the same role, and come first.
-      const chosen = await page.evaluate(() => {
-        const { processes } = window.lightcone.frame();
-        return processes.filter((process) => process.role === processes[0]!.role).length;
-      });
-      expect(chosen, lab).toBe(Number(count));
+      // The processes that are counted have names such as S1 and S2.
+      const names = await page.evaluate(() => window.lightcone.frame().processes.map((process) => process.name));
+      const kinds = names.map((name) => name.replace(/\d+$/, ''));
+      expect(kinds.map((kind) => kinds.filter((other) => other === kind).length), lab).toContain(Number(count));
+      await expect(scriptText(page)).toHaveValue(new RegExp(`^set \\w+=${count}$`, 'm'));
       await choose(page, /^Lab: /, 'New run…');
     }
   }

@@ -11,7 +11,7 @@ use gloo_timers::callback::Timeout;
 use lightcone_base::decode::decode;
 use lightcone_base::json::repair;
 use lightcone_diagram::theme::Theme;
-use lightcone_exercises::sheet::{ClassSheets, SheetSpec, TaskSource, decode_class_list};
+use lightcone_exercises::sheet::{ClassSheets, SheetSpec, decode_class_list};
 use lightcone_model::Model;
 use lightcone_model::features::documents::ExerciseCommand;
 use lightcone_model::features::memory_trace::FileId;
