@@ -381,6 +381,12 @@ fn parse_scenario(name: &str, source: String) -> Result<Scenario, Failure> {
         repair(&source).map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
     let scenario = lightcone_labs::parse(&repaired.text)
         .map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
+    // The other fields would give a run that lacks the user's last lines.
+    if let Some(text) = scenario.faulty_script() {
+        return lightcone_script::compile(BUILT_IN, text, Some(&scenario))
+            .map(|compiled| compiled.scenario)
+            .map_err(|e| Failure::Input(format!("{name}: its script has an error at {e}")));
+    }
     warn_about(name, repaired.notes);
     warn_about(name, scenario.warnings());
     Ok(scenario)

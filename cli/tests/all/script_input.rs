@@ -165,3 +165,19 @@ fn a_line_that_waited_for_a_timeout_gets_a_hint() {
     assert!(messages("").contains("line 3 waited for a timeout at node2; to start it earlier"));
     assert_eq!(messages("wait 20\n"), "");
 }
+
+#[test]
+fn a_scenario_whose_script_has_an_error_is_refused_with_the_line() {
+    let scenario = serde_json::json!({
+        "format": "lightcone/1", "lab": "vector-clocks", "faulty_script": "P1 local\nP2 sned P3",
+    });
+    let file = temp_file("faulty.json", &scenario.to_string());
+    let figure = temp_file("faulty.svg", "");
+    let output = lightcone(&["render", &file, "-o", &figure]);
+    assert_eq!(output.status.code(), Some(2));
+    assert!(
+        stderr(&output).contains("error at line 2"),
+        "{}",
+        stderr(&output)
+    );
+}

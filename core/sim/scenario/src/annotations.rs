@@ -22,6 +22,8 @@ const EVENT_NAMES: &str = "event_names";
 const SENTENCES: &str = "sentences";
 const LABELS: &str = "labels";
 const SCRIPT: &str = "script";
+const FAULTY_SCRIPT: &str = "faulty_script";
+const MERMAID: &str = "mermaid";
 const SCRIPT_CHECKSUM: &str = "script_checksum";
 
 /// The event name of an annotation is this character and its key.
@@ -168,8 +170,30 @@ impl Scenario {
 
     /// Attaches the script for the present settings and actions.
     pub fn set_script(&mut self, text: Option<String>) {
+        if text.as_deref() != self.last_script() {
+            self.set_mermaid(None);
+        }
         self.set_annotation(SCRIPT_CHECKSUM, text.is_some().then(|| self.checksum()));
         self.set_annotation(SCRIPT, text);
+    }
+
+    /// The user's text, while it has an error. The rest of the scenario is from the last text that
+    /// compiled.
+    pub fn faulty_script(&self) -> Option<&str> {
+        self.annotation(FAULTY_SCRIPT)
+    }
+
+    pub fn set_faulty_script(&mut self, text: Option<String>) {
+        self.set_annotation(FAULTY_SCRIPT, text);
+    }
+
+    /// The user's text that the script is a translation of, until the script changes.
+    pub fn mermaid(&self) -> Option<&str> {
+        self.annotation(MERMAID)
+    }
+
+    pub fn set_mermaid(&mut self, text: Option<String>) {
+        self.set_annotation(MERMAID, text);
     }
 
     fn checksum(&self) -> String {
@@ -251,7 +275,10 @@ impl Scenario {
         if let Some(doc) = object.take(LABELS) {
             self.read_replacements(&doc)?;
         }
-        self.set_script(object.take(SCRIPT).map(|doc| doc.string()).transpose()?);
+        let mut text = |key| object.take(key).map(|doc| doc.string()).transpose();
+        self.set_script(text(SCRIPT)?);
+        self.set_mermaid(text(MERMAID)?);
+        self.set_faulty_script(text(FAULTY_SCRIPT)?);
         Ok(())
     }
 
@@ -360,6 +387,11 @@ impl Scenario {
         }
         if let Some(script) = self.script() {
             object.text(SCRIPT, script);
+        }
+        for key in [MERMAID, FAULTY_SCRIPT] {
+            if let Some(text) = self.annotation(key) {
+                object.text(key, text);
+            }
         }
     }
 }
