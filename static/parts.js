@@ -1,6 +1,26 @@
 // Downloads the parts of the split build, in the page and in its workers. xtask puts this file before wasm-bindgen's
 // script, and calls `createPartLoader` with the parts' files.
 
+/** A download fails if no data arrives for so long, so that the page offers another try. */
+const STALL_MS = 20_000;
+
+/** @param {URL} url */
+async function fetchBytes(url) {
+  const stalled = new AbortController();
+  const startTimer = () => setTimeout(() => stalled.abort(), STALL_MS);
+  let timer = startTimer();
+  const response = await fetch(url, { signal: stalled.signal });
+  if (!response.ok) throw new Error(`${url.pathname}: status ${response.status}`);
+  const watch = new TransformStream({
+    transform(chunk, output) {
+      clearTimeout(timer);
+      timer = startTimer();
+      output.enqueue(chunk);
+    },
+  });
+  return new Response(response.body?.pipeThrough(watch)).arrayBuffer();
+}
+
 /** @typedef {{ id: number, module: WebAssembly.Module }} Chunk */
 
 /**
@@ -34,9 +54,7 @@ export function createPartLoader(files) {
 
   /** @param {string} name */
   async function fetchPart(name) {
-    const response = await fetch(url(name));
-    if (!response.ok) throw new Error(`${files[name]}: status ${response.status}`);
-    const chunks = chunksOf(await WebAssembly.compile(await response.arrayBuffer()));
+    const chunks = chunksOf(await WebAssembly.compile(await fetchBytes(url(name))));
     return Promise.all(chunks.map(async ({ id, bytes }) => ({ id, module: await WebAssembly.compile(bytes) })));
   }
 

@@ -4,6 +4,8 @@
   const WORKER_NAME = 'lightcone-python';
   const IMPORTS = { host: { millis: () => performance.now() } };
   const DATA_SECTION = 11;
+  // A download fails if no data arrives for so long, so that the page offers another try.
+  const STALL_MS = 20_000;
   // The build writes the interpreter's name and size into this tag.
   const announced = self.document?.querySelector('meta[name="lightcone-python"][content]');
   let file, compiled, segments, instance, loading, worker;
@@ -53,7 +55,11 @@
   }
 
   async function download(onProgress) {
-    const response = await fetch(file);
+    const stalled = new AbortController();
+    let timer;
+    const wait = () => { clearTimeout(timer); timer = setTimeout(() => stalled.abort(), STALL_MS); };
+    wait();
+    const response = await fetch(file, { signal: stalled.signal });
     if (response.status === 404 && self.lightconeServed) {
       // The development servers build the interpreter after the page.
       await new Promise((resolve) => setTimeout(resolve, 1000));
@@ -63,6 +69,7 @@
     let bytes = 0;
     const counter = new TransformStream({
       transform(chunk, output) {
+        wait();
         onProgress((bytes += chunk.length));
         output.enqueue(chunk);
       },

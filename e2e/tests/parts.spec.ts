@@ -72,3 +72,18 @@ test('a gallery algorithm plays before the interpreter, which then continues the
   await page.goto('./#lab=program/paxos');
   expect(await crashAndFinish()).toBe(afterRecording);
 });
+
+test('a part that stalls offers another try', async ({ page }) => {
+  const release = await hold(page, /\/parts\/tools/);
+  await page.route(/files\.js/, (route) => route.abort());
+  await page.clock.install();
+  const request = page.waitForRequest(/\/parts\/tools/);
+  await page.goto('./#lab=total-order');
+  await request;
+  await button(page, 'Export…').click();
+  await page.clock.fastForward(21_000);
+  await expect(page.getByRole('alert')).toContainText('A part of Lightcone could not be downloaded.');
+  release();
+  await button(page, 'Try again').click();
+  await expect(page.getByRole('dialog', { name: 'Export' })).toBeVisible();
+});
