@@ -72,6 +72,7 @@ async function unmounts(page: Page): Promise<boolean> {
     while (document.querySelector('#app > *')) await new Promise((done) => setTimeout(done));
     Reflect.deleteProperty(window, 'lightcone');
     for (const storage of [localStorage, sessionStorage]) storage.clear();
+    indexedDB.deleteDatabase('lightcone');
     history.pushState(null, '', idle);
     scrollTo(0, 0);
     return true;
@@ -85,7 +86,9 @@ async function forgets(page: Page): Promise<boolean> {
   const cleared = await page
     .evaluate(() => {
       for (const storage of [localStorage, sessionStorage]) storage.clear();
+      indexedDB.deleteDatabase('lightcone');
       // The page would save its state again on unload.
+      indexedDB.open = () => { throw new Error('closed'); };
       Storage.prototype.setItem = () => {};
     })
     .then(() => true, () => false);

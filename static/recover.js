@@ -42,6 +42,12 @@ async function recover() {
     } catch {
       // Sandboxed frames and HTTP sites have no service worker.
     }
+    try {
+      // The new page then says what has happened, since a file that was being opened is gone.
+      if (isUsable) sessionStorage.setItem('lightcone.updated', 'true');
+    } catch {
+      // Storage is blocked.
+    }
     location.reload();
   } else if (failures > 0) {
     // If the site was complete all along, trying again would only fail again, without end.

@@ -7,7 +7,8 @@ self.onmessage = async ({ data }) => {
     await import('./python.js');
     const program = await import(data.program);
     await program.default({ module_or_path: data.wasm });
-  } catch (e) {
-    self.postMessage(JSON.stringify({ error: String(e) }));
+  } catch {
+    // Anything but a text says that the app has not started.
+    self.postMessage(null);
   }
 };

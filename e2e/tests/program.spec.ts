@@ -100,7 +100,7 @@ class Echo(Process):
             ctx.send_local(Message('ME', {'name': self._name}))
 `);
   await panel(page).getByRole('textbox', { name: 'Arguments' }).first().fill('"Ada"');
-  await button(page, 'Run these processes').click();
+  await page.keyboard.press('Enter');
   await (await expandSection(page, 'Requests')).getByRole('button', { name: 'Send' }).click();
   await expect.poll(() => labels(page, 'reply')).toEqual(['ME(Ada)']);
 });

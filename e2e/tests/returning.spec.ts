@@ -19,7 +19,7 @@ async function choose(page: Page, lab: string): Promise<void> {
 
 /** Undoes a lab change and checks that the page still works. */
 async function back(page: Page, lab: string): Promise<void> {
-  await page.keyboard.press('ControlOrMeta+z');
+  await page.goBack();
   await expect(labOf(page)).toHaveText(TITLES[lab]!);
   await frames(page);
   await expect(page.getByRole('heading', { name: 'Lightcone has crashed' })).toBeHidden();

@@ -18,8 +18,9 @@ test('a lab opens from its card, and the last run and the last step of a guide a
   const before = await hash(page);
   await page.getByRole('button', { name: 'Lightcone' }).click();
   await expect(recent).toContainText('MESI caches');
-  page.once('dialog', (dialog) => void dialog.accept('Homework'));
   await button(page, /^Rename /).click();
+  await expect(page.getByLabel('Name', { exact: true })).toBeFocused();
+  await page.keyboard.type('Homework\n');
   await button(page, 'Delete Homework').click();
   await expect(recent).toHaveCount(0);
   await button(page, 'Undo').click();

@@ -1,9 +1,9 @@
 // A lecturer replaces the site during the term. No visitor loses a link or stored work, and all recover without a click.
 import { test as base, expect, type Page } from '@playwright/test';
 import { SITE_FOLDER } from '../fixtures.ts';
-import { ready } from '../helpers.ts';
+import { openFile, ready } from '../helpers.ts';
 import { asFirstVersion, currentRelease, olderRelease, type Release } from '../release.ts';
-import { button } from '../screen.ts';
+import { button, openTool } from '../screen.ts';
 import { serve } from '../site.ts';
 
 const LAB_LINK = '#lab=vector-clocks&scenario=crash';
@@ -159,4 +159,25 @@ test('a visitor whom version 0.1.0 has left with a stale page recovers', async (
   await visit(page, `${course.url}#lab=mesi`);
   await expect(page.locator('#cannot')).toBeVisible();
   await expectNewPage(page, 'MESI caches');
+});
+
+test.describe('without a service worker', () => {
+  test.use({ serviceWorkers: 'block' });
+  const attempts = {
+    'a search': async (page: Page) => button(await openTool(page, 'Explore'), /^Start/).click(),
+    'a program': (page: Page) => openFile(page, 'ping.py', 'class Process: pass'),
+  };
+  for (const [name, attempt] of Object.entries(attempts)) {
+    test(`${name} that needs a replaced file leads to the new version, which says so`, async ({ page, course }) => {
+      await visit(page, `${course.url}#lab=total-order`);
+      await ready(page);
+      await openTool(page, 'Events');
+      course.published = course.current;
+      // Routes turn off the browser's cache, which may still have the old files.
+      await page.route(/\.wasm$/, (route) => route.continue());
+      await attempt(page);
+      await expectNewPage(page, 'Totally ordered multicast');
+      await expect(page.locator('.notice')).toContainText('Lightcone has been updated');
+    });
+  }
 });

@@ -1,9 +1,9 @@
 // What only a browser can do to the user's work: double clicks, sudden reloads and leaving.
 import { clean } from '../axe.ts';
-import { code, open } from '../editor.ts';
+import { code, open, write } from '../editor.ts';
 import { expect, test } from '../fixtures.ts';
 import { ready, scriptText, start } from '../helpers.ts';
-import { button } from '../screen.ts';
+import { button, choose, headerCommand } from '../screen.ts';
 
 test('a double click deletes one item, and an earlier version opens from its card', async ({ page }) => {
   const items = page.getByRole('list', { name: 'Your work' }).getByRole('listitem');
@@ -12,8 +12,12 @@ test('a double click deletes one item, and an earlier version opens from its car
     for (const title of titles) {
       await scriptText(page).fill(`title ${title}\nP1 local`);
       await expect.poll(() => page.evaluate(() => JSON.stringify(localStorage))).toContain(title);
+      // A text becomes a version once it has rested.
+      await page.clock.setSystemTime((await page.evaluate(() => Date.now())) + 2000);
     }
   }
+  // Versions move on to IndexedDB.
+  await expect.poll(() => page.evaluate(() => JSON.stringify(localStorage))).not.toContain('Draft');
   await button(page, 'Lightcone').click();
   await expect(items).toHaveCount(2);
   await button(page, 'Delete Final').dblclick();
@@ -52,4 +56,35 @@ test('Python survives a reload right after a keystroke, and leaving unsaved work
   const [question] = await Promise.all([page.waitForEvent('dialog'), page.close({ runBeforeUnload: true })]);
   expect(question.type()).toBe('beforeunload');
   await question.dismiss();
+});
+
+test('Ctrl+Z stays within the open program, and brings back a discarded script', async ({ page }) => {
+  await open(page);
+  await write(page, '"""Mine"""\nclass Process: pass\n');
+  await choose(page, /^File: /, 'New program');
+  await expect(code(page)).not.toContainText('Mine');
+  await code(page).click();
+  await page.keyboard.press('Control+z');
+  await page.keyboard.type('#');
+  await expect(code(page)).not.toContainText('Mine');
+
+  await start(page, '#script=P1%20local&edition=5');
+  await scriptText(page).fill('P1 local\nP2 sned');
+  await button(page, 'Discard this edit').click();
+  await expect(scriptText(page)).toHaveValue('P1 local');
+  await scriptText(page).press('Control+z');
+  await expect(scriptText(page)).toHaveValue('P1 local\nP2 sned');
+  await headerCommand(page, 'Export…');
+  await expect(page.locator('.notice')).toContainText('Line 2 of the script has an error');
+});
+
+test('a tab shows what another tab has typed', async ({ page, context }) => {
+  await start(page, '#script=P1%20local&edition=5');
+  await scriptText(page).fill('title Shared\nP1 local');
+  await expect.poll(() => page.evaluate(() => JSON.stringify(localStorage))).toContain('Shared');
+  const other = await context.newPage();
+  await other.goto('./');
+  await other.getByRole('link', { name: /Shared/ }).click();
+  await scriptText(other).fill('title Shared\nP2 local');
+  await expect(scriptText(page)).toHaveValue('title Shared\nP2 local');
 });

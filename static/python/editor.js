@@ -61,13 +61,11 @@ const hangingIndent = cm.EditorView.decorations.compute(['doc'], ({ doc }) => {
 
 export function createEditor(parent, text, stub, onType, onEdit, onLine, onGoTo) {
   const [[errorField, setError], [eventField, setEvent]] = [decorations(), decorations()];
-  const comparison = new cm.Compartment();
+  const [comparison, history] = [new cm.Compartment(), new cm.Compartment()];
   // The text that the page knows.
   let known = text;
   // The text that the page has saved. It may not have run it yet.
   let saved = text;
-  // Whether the user has typed since the page last replaced the text.
-  let hasTyped = false;
   let timer;
   // The first and last line that are waiting to be scrolled to.
   let wanted;
@@ -75,7 +73,6 @@ export function createEditor(parent, text, stub, onType, onEdit, onLine, onGoTo)
   function save() {
     const now = view.state.doc.toString();
     if (now === saved) return;
-    hasTyped = true;
     onType((saved = now));
   }
 
@@ -113,7 +110,7 @@ export function createEditor(parent, text, stub, onType, onEdit, onLine, onGoTo)
     extensions: [
       cm.lineNumbers({ domEventHandlers: { click: (_, line) => goToEvent(line.from) } }),
       cm.autocompletion({ override: [completions(stub)], defaultKeymap: false, icons: false }),
-      cm.history(), cm.bracketMatching(), cm.indentOnInput(), cm.indentUnit.of('    '),
+      history.of(cm.history()), cm.bracketMatching(), cm.indentOnInput(), cm.indentUnit.of('    '),
       cm.pythonLanguage, cm.syntaxHighlighting(cm.classHighlighter),
       // Tab accepts a completion. Enter always starts a new line, since a name such as `state` is complete as it is.
       cm.keymap.of([{ key: 'Tab', run: cm.acceptCompletion }, ...cm.completionKeymap.filter(({ key }) => key !== 'Enter')]),
@@ -154,16 +151,16 @@ export function createEditor(parent, text, stub, onType, onEdit, onLine, onGoTo)
 
   return {
     text: () => view.state.doc.toString(),
-    typedText: () => (hasTyped ? saved : undefined),
     cursorLine: () => cursorLine().number,
     show(text) {
       if (text === known) return;
       const old = view.state.doc.toString();
       let from = 0;
       while (from < old.length && old[from] === text[from]) from++;
-      view.dispatch({ changes: { from, to: old.length, insert: text.slice(from) } });
+      // The text may be another program's, which Undo must not lead back to.
+      view.dispatch({ changes: { from, to: old.length, insert: text.slice(from) }, effects: history.reconfigure([]) });
+      view.dispatch({ effects: history.reconfigure(cm.history()) });
       saved = known = view.state.doc.toString();
-      hasTyped = false;
       reveal(view.state.doc.lineAt(from).number);
     },
     goTo(number) {

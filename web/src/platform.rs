@@ -3,6 +3,7 @@
 //! This layer may use the model (`window.lightcone` works on a session), but no components.
 
 mod api;
+mod archive;
 mod browser_history;
 mod canvas;
 mod download;
@@ -20,16 +21,17 @@ mod window;
 mod worker;
 
 pub(crate) use api::{install_api, publish_api};
+pub(crate) use archive::IndexedDb;
 pub(crate) use browser_history::{
-    ensure_history_entry_id, history_entry_id, push_history_entry, remove_query_string,
-    replace_fragment,
+    ensure_history_entry_id, go_back, history_entry_id, push_history_entry, remove_query_string,
+    replace_fragment, set_history_entry_id,
 };
 pub(crate) use canvas::{fit_canvas, offscreen_canvas, size_canvas};
 pub(crate) use download::{
     copy_html, copy_png, copy_to_clipboard, download_bytes, download_pdf, download_png,
     download_slides, download_text, fetch_files, has_glyph,
 };
-pub(crate) use editor::{Editor, typed_program};
+pub(crate) use editor::Editor;
 pub(crate) use files::{
     Decode, file_name_and_size, read_and_decode, read_chunk, read_texts, register_file,
     release_file,
@@ -56,8 +58,8 @@ pub(crate) use window::{
     confirm, current_url, date_text, dispatch_window_event, document, has_open_menu,
     install_panic_hook, is_narrow_screen, is_reload_or_history_navigation, is_scrolled_away,
     is_tab_hidden, keep_touches, magnification_of, matches_media, now_ms, on_system_theme_change,
-    prefers_dark_theme, print, prompt, set_crash_report_scenario, set_print_html,
-    set_root_attribute, set_title, url_fragment, watch_scrolling_away, when_fonts_are_ready,
-    window, window_height, window_width,
+    prefers_dark_theme, print, set_crash_report_scenario, set_print_html, set_root_attribute,
+    set_title, url_fragment, watch_scrolling_away, when_fonts_are_ready, window, window_height,
+    window_width,
 };
 pub(crate) use worker::{WorkerHandle, run_if_worker};

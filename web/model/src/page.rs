@@ -4,11 +4,13 @@
 //! handler of its feature. Components read the page, and never change it. `window.lightcone`
 //! changes the session directly, and then sends [`Message::ChangedByScript`].
 
+mod addresses;
 mod animation_frame;
 mod canvases;
 pub mod command;
 mod downloads;
 mod frame_throttle;
+mod history;
 pub mod jobs;
 mod keys;
 mod messages;
@@ -25,10 +27,12 @@ mod saving;
 pub mod screen;
 mod startup;
 mod theme;
+mod typing;
 mod url_sync;
 mod visibility;
 mod workers;
 
+pub use addresses::run_link;
 pub use canvases::{Canvases, Footer};
 pub use downloads::Downloads;
 pub use keys::{KeyPress, KeyTarget};
@@ -38,9 +42,9 @@ pub use notices::Notices;
 pub(crate) use notices::SAVE_FILE_BUTTON;
 pub use rows::PanePlace;
 pub use run_identity::RunIdentity;
-pub use saving::run_link;
 
-pub(crate) use saving::{has_stored_session, is_reload_of};
+pub(crate) use addresses::{has_stored_session, is_reload_of};
+pub(crate) use saving::mark_as_viewed;
 pub use visibility::{PaneHeight, Progress, SECTIONS};
 pub(crate) use workers::NO_WORKERS_MESSAGE;
 pub use workers::WorkerRole;
@@ -51,7 +55,7 @@ use crate::features::{
     challenge, documents, embed, experiment, explore, export, guide, history_check, log_viewer,
     memory_trace, presentation, program, script,
 };
-use crate::persistence::work::WorkStore;
+use crate::persistence::work::{EarlierVersion, WorkStore};
 use command::{Command, MenuRequest, RunDialog};
 use frame_throttle::FrameThrottle;
 use lightcone_diagram::theme::Theme;
@@ -116,6 +120,8 @@ pub struct Page {
     /// Only the diagram is shown, for a screenshot.
     pub diagram_only: bool,
     pub on_start_screen: bool,
+    /// Of all items, newest first, as the start screen has last listed them.
+    pub earlier_versions: Rc<[EarlierVersion]>,
     /// `None` until it is fetched.
     pub glossary: Option<Rc<Glossary>>,
     parent_page: Option<embed::ParentPage>,

@@ -18,12 +18,16 @@ pub(crate) fn history_entry_id() -> Option<HistoryEntryId> {
 /// Gives the current entry an id unless it has one.
 pub(crate) fn ensure_history_entry_id() -> HistoryEntryId {
     history_entry_id().unwrap_or_else(|| {
-        let id = js_sys::Math::random();
-        let _ = window()
-            .history()
-            .and_then(|history| history.replace_state(&id.into(), ""));
-        HistoryEntryId(id)
+        let id = HistoryEntryId(js_sys::Math::random());
+        set_history_entry_id(id);
+        id
     })
+}
+
+pub(crate) fn set_history_entry_id(id: HistoryEntryId) {
+    let _ = window()
+        .history()
+        .and_then(|history| history.replace_state(&id.0.into(), ""));
 }
 
 /// Adds an entry with the same address as the current one.
@@ -31,6 +35,10 @@ pub(crate) fn push_history_entry() {
     let _ = window()
         .history()
         .and_then(|history| history.push_state(&JsValue::NULL, ""));
+}
+
+pub(crate) fn go_back() {
+    let _ = window().history().and_then(|history| history.back());
 }
 
 /// Sets the part of the current entry's address after `#`.

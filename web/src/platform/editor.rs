@@ -2,15 +2,9 @@
 
 use js_sys::Promise;
 use lightcone_labs::program::help::STUB_FILE;
-use std::cell::RefCell;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Element;
-
-thread_local! {
-    /// The page has at most one editor.
-    static OPEN: RefCell<Option<Editor>> = const { RefCell::new(None) };
-}
 
 #[wasm_bindgen]
 extern "C" {
@@ -30,11 +24,9 @@ extern "C" {
 
     #[wasm_bindgen(method)]
     pub(crate) fn text(this: &Editor) -> String;
-    #[wasm_bindgen(method, js_name = typedText)]
-    fn typed_text(this: &Editor) -> Option<String>;
     #[wasm_bindgen(method, js_name = cursorLine)]
     pub(crate) fn cursor_line(this: &Editor) -> u32;
-    /// Replaces the text as an undoable change, without reporting an edit.
+    /// Replaces the text without reporting an edit, and starts a new undo history.
     #[wasm_bindgen(method)]
     pub(crate) fn show(this: &Editor, text: &str);
     /// Moves the cursor to a line and takes the focus.
@@ -51,12 +43,7 @@ extern "C" {
     #[wasm_bindgen(method, js_name = compareWith)]
     pub(crate) fn compare_with(this: &Editor, original: Option<&str>);
     #[wasm_bindgen(method)]
-    fn destroy(this: &Editor);
-}
-
-/// The editor's text, if the user has typed there.
-pub(crate) fn typed_program() -> Option<String> {
-    OPEN.with_borrow(|open| open.as_ref()?.typed_text())
+    pub(crate) fn destroy(this: &Editor);
 }
 
 impl Editor {
@@ -76,13 +63,6 @@ impl Editor {
         let on_line = Closure::<dyn Fn(u32)>::new(on_line).into_js_value();
         let on_go_to = Closure::<dyn Fn(u32)>::new(on_go_to).into_js_value();
         let opening = editor(parent, text, STUB_FILE, on_type, on_edit, on_line, on_go_to);
-        let editor: Editor = JsFuture::from(opening).await.ok()?.unchecked_into();
-        OPEN.set(Some(editor.clone()));
-        Some(editor)
-    }
-
-    pub(crate) fn close(&self) {
-        OPEN.with_borrow_mut(|open| open.take_if(|open| open == self));
-        self.destroy();
+        Some(JsFuture::from(opening).await.ok()?.unchecked_into())
     }
 }

@@ -52,13 +52,6 @@ pub(crate) fn date_text(unix_time_ms: u64) -> String {
     format!("{day}, {:02}:{:02}", date.get_hours(), date.get_minutes())
 }
 
-/// Asks for a line of text; `None` if the user cancels.
-pub(crate) fn prompt(label: &str, default: &str) -> Option<String> {
-    window()
-        .prompt_with_message_and_default(label, default)
-        .ok()?
-}
-
 /// Asks the user to confirm something.
 pub(crate) fn confirm(question: &str) -> bool {
     window().confirm_with_message(question) == Ok(true)

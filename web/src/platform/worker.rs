@@ -1,7 +1,7 @@
 //! Runs this program in a web worker.
 
 use super::load_part;
-use super::window::document;
+use super::window::{dispatch_window_event, document};
 use gloo_timers::callback::Timeout;
 use js_sys::{Object, Reflect};
 use lightcone_labs::BUILT_IN;
@@ -37,16 +37,22 @@ impl WorkerHandle {
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
         let worker = Worker::new_with_options(&absolute_url("worker.js")?, &options).ok()?;
-        let callback = on_report.clone();
-        let on_data = move |data: JsValue| {
-            callback(WorkerMessage::from_json(
-                &data.as_string().unwrap_or_default(),
-            ))
+        let on_error = {
+            let on_report = on_report.clone();
+            move || {
+                // The site may have been replaced by a version with other files.
+                dispatch_window_event("lightcone-download-failed");
+                on_report(WorkerMessage::Error(
+                    "the background worker could not be started; check your connection, and try again".into(),
+                ))
+            }
         };
-        let on_error = move || {
-            on_report(WorkerMessage::Error(
-                "the background worker could not be started".into(),
-            ))
+        let on_data = {
+            let on_error = on_error.clone();
+            move |data: JsValue| match data.as_string() {
+                Some(json) => on_report(WorkerMessage::from_json(&json)),
+                None => on_error(),
+            }
         };
         let message = Object::new();
         for (key, value) in [

@@ -204,7 +204,7 @@ impl App {
                 <StartScreen
                     work={page.work.clone()}
                     items={page.work.items(None)}
-                    earlier={page.work.earlier_versions()}
+                    earlier={Rc::clone(&page.earlier_versions)}
                     theme={page.theme}
                     {on_command}
                 />

@@ -10,7 +10,7 @@ mod rows;
 pub(super) mod scroll_into_view;
 mod scrubber;
 mod splitter;
-mod text_input;
+mod text_field;
 mod undo;
 
 pub(crate) use drawing::{FittedDrawing, render_shapes};
@@ -24,7 +24,7 @@ pub(crate) use markup::{
 pub(crate) use playback_bar::{BACK_ICON, FORWARD_ICON, PlaybackBar, icon};
 pub(crate) use rows::{TableArea, bounds_of, use_whole_rows};
 pub(crate) use splitter::Splitter;
-pub(crate) use text_input::TextInput;
+pub(crate) use text_field::{FieldEdit, TextField};
 pub(crate) use undo::UndoButtons;
 
 use crate::platform;

@@ -8,7 +8,7 @@ pub(crate) use exercise::ExerciseDialog;
 pub(crate) use report::ReportDialog;
 pub(crate) use sheet::SheetDialog;
 
-use crate::ui::controls::{event_value, manual_link, select_option, selected_index, use_modal};
+use crate::ui::controls::{TextField, manual_link, select_option, selected_index, use_modal};
 use lightcone_diagram::svg::{with_unique_ids, write_plain};
 use lightcone_diagram::theme::Theme;
 use lightcone_export::picture;
@@ -94,18 +94,17 @@ fn text_input_field(
     label: &'static str,
     value: &str,
     placeholder: &str,
-    on_change: &Callback<String>,
+    on_input: &Callback<String>,
 ) -> Html {
-    let oninput = on_change.reform(|e: InputEvent| event_value(&e));
     html! {
         <label>
             { label }
-            <input
-                type="text"
-                dir="auto"
+            <TextField
+                name={label}
                 value={value.to_string()}
                 placeholder={placeholder.to_string()}
-                {oninput}
+                is_prose=true
+                {on_input}
             />
         </label>
     }
@@ -115,13 +114,12 @@ fn text_area_field(
     label: &'static str,
     value: &str,
     placeholder: &'static str,
-    on_change: &Callback<String>,
+    on_input: &Callback<String>,
 ) -> Html {
-    let oninput = on_change.reform(|e: InputEvent| event_value(&e));
     html! {
         <label>
             { label }
-            <textarea rows="3" value={value.to_string()} {placeholder} {oninput} />
+            <TextField name={label} rows=3 value={value.to_string()} {placeholder} is_prose=true {on_input} />
         </label>
     }
 }
@@ -200,6 +198,7 @@ pub(crate) fn exercise_view(
         <ExerciseDialog
             model={page.store.model()}
             {exercise_id}
+            answers={page.documents.answers.clone()}
             opened_from_link={page.documents.opened_from_link}
             theme={page.theme}
             {on_command}

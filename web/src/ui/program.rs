@@ -44,7 +44,7 @@ pub(crate) fn view(page: &Page, model: &Model, on_command: &Callback<Command>) -
             model={model.clone()}
             {rejected}
             {tests}
-            on_command={on_command.reform(Command::Program)}
+            {on_command}
         />
     }
 }

@@ -25,7 +25,7 @@ pub(crate) struct Props {
     pub work: Rc<WorkStore>,
     /// All that the store has, newest first.
     pub items: Vec<Item>,
-    pub earlier: Vec<(EarlierVersion, Item)>,
+    pub earlier: Rc<[EarlierVersion]>,
     pub theme: Theme,
     pub on_command: Callback<Command>,
 }

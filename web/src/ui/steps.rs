@@ -1,7 +1,7 @@
 //! "What happens": the list of steps, its editor, and the card with the current step.
 
 use crate::platform;
-use crate::ui::controls::{ControlProps, event_value, send, set_state, use_size};
+use crate::ui::controls::{ControlProps, TextField, send, use_size};
 use crate::ui::screen::SectionProps;
 use lightcone_model::Model;
 use lightcone_model::features::script::ScriptCommand;
@@ -146,24 +146,28 @@ pub(crate) fn add_step_button(on_command: &Callback<Command>) -> Html {
 }
 
 fn render_title_editor(s: &Session, on_command: &Callback<Command>) -> Html {
-    let on_commit = |edit: fn(String) -> StepEdit| {
+    let on_input = |edit: fn(String) -> StepEdit| {
         on_command.reform(move |text: String| Command::EditSteps(edit(text.replace('\n', " "))))
     };
     html! {
         <div class="title-editor">
-            <TextArea
+            <TextField
                 name="Title"
-                text={s.title()}
-                chars_max={TITLE_BYTES_MAX / 4}
+                value={s.title()}
+                rows=2
+                maxlength={(TITLE_BYTES_MAX / 4).to_string()}
+                is_prose=true
                 placeholder="Title"
-                on_commit={on_commit(StepEdit::SetTitle)}
+                on_input={on_input(StepEdit::SetTitle)}
             />
-            <TextArea
+            <TextField
                 name="Subtitle"
-                text={s.closing_subtitle()}
-                chars_max={Step::TEXT_CHARS_MAX}
+                value={s.closing_subtitle()}
+                rows=2
+                maxlength={Step::TEXT_CHARS_MAX.to_string()}
+                is_prose=true
                 placeholder="Subtitle"
-                on_commit={on_commit(StepEdit::SetSubtitle)}
+                on_input={on_input(StepEdit::SetSubtitle)}
             />
         </div>
     }
@@ -197,21 +201,25 @@ fn render_editor(
             >
                 { number }
             </button>
-            <TextArea
+            <TextField
                 name={format!("Text of step {number}")}
-                text={step.event.step.says.clone()}
-                chars_max={Step::TEXT_CHARS_MAX}
+                value={step.event.step.says.clone()}
+                rows=2
+                maxlength={Step::TEXT_CHARS_MAX.to_string()}
+                is_prose=true
                 placeholder="What happens here"
-                on_commit={on_edit.reform(move |text: String| {
+                on_input={on_edit.reform(move |text: String| {
                     StepEdit::SetText(index, text.replace('\n', " "))
                 })}
             />
-            <TextArea
+            <TextField
                 name={format!("Speaker notes of step {number}")}
-                text={step.event.step.notes.clone()}
-                chars_max={Step::NOTES_CHARS_MAX}
+                value={step.event.step.notes.clone()}
+                rows=2
+                maxlength={Step::NOTES_CHARS_MAX.to_string()}
+                is_prose=true
                 placeholder="Speaker notes"
-                on_commit={on_edit.reform(move |notes| StepEdit::SetNotes(index, notes))}
+                on_input={on_edit.reform(move |notes| StepEdit::SetNotes(index, notes))}
             />
             <div>
                 { button(
@@ -272,51 +280,6 @@ fn StepActions(props: &StepActionsProps) -> Html {
         .into_iter()
         .map(render_action)
         .collect()
-}
-
-#[derive(Properties, PartialEq)]
-struct TextAreaProps {
-    /// The accessible name.
-    name: String,
-    text: String,
-    chars_max: usize,
-    placeholder: &'static str,
-    on_commit: Callback<String>,
-}
-
-/// Reports each keystroke, so that it is saved. The text stays as typed until the focus leaves.
-#[component]
-fn TextArea(
-    TextAreaProps {
-        name,
-        text,
-        chars_max,
-        placeholder,
-        on_commit,
-    }: &TextAreaProps,
-) -> Html {
-    let draft = use_state(|| None::<String>);
-
-    let oninput = on_commit.reform({
-        let draft = draft.setter();
-        move |e: InputEvent| {
-            let value = event_value(&e);
-            draft.set(Some(value.clone()));
-            value
-        }
-    });
-    let onblur = set_state(&draft, |_: FocusEvent| None);
-    html! {
-            <textarea
-                rows="2"
-                aria-label={name.clone()}
-                placeholder={*placeholder}
-                maxlength={chars_max.to_string()}
-                value={(*draft).clone().unwrap_or_else(|| text.clone())}
-                {oninput}
-    {onblur}
-    />
-        }
 }
 
 #[derive(Properties, PartialEq)]

@@ -23,7 +23,7 @@ const TIMEOUT_ROUND_TRIPS: u64 = 10;
 /// Applies an action and continues playback. Tells the user if the action was refused or has
 /// created a branch.
 pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
-    if script::refuse_if_draft_has_error(page) {
+    if script::refuse_if_faulty(page) {
         return;
     }
 

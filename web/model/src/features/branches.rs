@@ -85,6 +85,7 @@ fn move_in_undo_history(
     verb: &str,
 ) {
     if let Some(undo_label) = page.store.change(undo_or_redo) {
+        crate::features::program::after_undo(page);
         page.uncover_diagram();
         page.notices.info(format!("{verb}: {undo_label}."));
     }

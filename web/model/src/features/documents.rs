@@ -1,12 +1,14 @@
 //! Exercises: their ids, their commands, and how they are built from a session.
 
+mod answers;
 mod handlers;
 pub mod report;
 
+pub(crate) use answers::open_saved_exercise;
 pub use handlers::DocumentDialogs;
 pub(crate) use handlers::{
-    add_experiment, add_open_run, add_picture, handle, load_report, open_linked_exercise,
-    show_report_dialog,
+    add_experiment, add_open_run, add_picture, follow_items, handle, load_report,
+    open_linked_exercise, show_report_dialog,
 };
 
 use crate::session::Session;
@@ -71,11 +73,13 @@ impl ExerciseId {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum ExerciseCommand {
     Open,
     /// Switches to another exercise.
     Select(ExerciseId),
+    /// The text for the open exercise's question with this index.
+    Answer(usize, String),
     Close,
     /// Shows or closes the dialog for the sheets of a class.
     ClassSheets {

@@ -5,13 +5,13 @@
 //! attached run.
 
 use crate::features::log_viewer::to_sentence;
-use crate::features::{documents, export, script};
+use crate::features::{documents, export};
 use crate::page::jobs::{ExperimentJob, Job, WorkerMessage};
 use crate::page::platform::{Guard, Worker};
 use crate::page::{Message, NO_WORKERS_MESSAGE, Page, WorkerRole, is_reload_of};
 use crate::persistence::share_link::{self, Link, LinkTarget};
 use crate::persistence::storage::StorageArea;
-use crate::persistence::work::{Item, Kind, Version};
+use crate::persistence::work::{Item, Kind, Version, hash};
 use crate::session::Session;
 use lightcone_export::ExportFormat;
 use lightcone_scenario::Scenario;
@@ -62,7 +62,7 @@ pub struct ExperimentScreen {
     pub examples: Vec<String>,
     /// The user's own experiments, newest first.
     pub saved: Vec<Item>,
-    /// What the last edit was saved as.
+    /// The revision that the text is saved as.
     version: Option<Version>,
     worker: Option<Box<dyn Worker>>,
     start_timer: Option<Guard>,
@@ -141,10 +141,7 @@ fn show(page: &mut Page, source: String) {
     let (text, program) = detach_program(&source);
     match program.map(|json| page.labs().parse(json)) {
         Some(Ok(scenario)) if scenario.lab != page.store.read().lab() => {
-            page.replace_session(
-                Session::new(page.labs(), scenario),
-                "open an experiment".into(),
-            );
+            page.switch_to(Session::new(page.labs(), scenario));
         }
         Some(Err(error)) => {
             return page.notices.error(format!(
@@ -154,6 +151,7 @@ fn show(page: &mut Page, source: String) {
         _ => {}
     }
     let text = text.to_string();
+    page.experiment.version = page.work.find_revision(Kind::Experiment, hash(&source));
     page.store.view(|s| s.player_mut().playback.pause());
     page.experiment.is_open = true;
     page.on_start_screen = false;
@@ -308,9 +306,10 @@ fn open_run(page: &mut Page, experiment: &Experiment, number: usize) {
     let text = experiment.complete_script_of(number);
     match compile(page.labs(), &text, Some(experiment.base())) {
         Ok(compiled) => page.open_new_run(compiled.scenario),
-        Err(error) => {
-            page.open_new_run(experiment.base().clone());
-            script::show_faulty_text(page, text, error);
+        Err(_) => {
+            let mut scenario = experiment.base().clone();
+            scenario.set_faulty_script(Some(text));
+            page.open_new_run(scenario);
         }
     }
     page.notices
@@ -321,15 +320,22 @@ fn open_run(page: &mut Page, experiment: &Experiment, number: usize) {
     ));
 }
 
-fn script_fragment(text: &str) -> String {
-    format!("script={}&edition=5", share_link::percent_encode(text))
+/// A text without `vary` or `measure` would open as a run, so it gets the field for experiments.
+fn script_fragment(page: &Page) -> String {
+    let text = &page.experiment.text;
+    let encoded = share_link::percent_encode(text);
+    if is_experiment(text) {
+        return format!("script={encoded}&edition=5");
+    }
+    let lab = page.labs().native[0].summary().id;
+    format!("lab={lab}&{LINK_FIELD}={encoded}")
 }
 
 /// A script's link. A user's own program has to travel with it, in the link of its run.
 fn link_fragment(page: &Page, audience: Audience) -> Option<String> {
     let text = &page.experiment.text;
     let Some(run) = attached_run(page, text) else {
-        return Some(script_fragment(text));
+        return Some(script_fragment(page));
     };
     Some(share_link::write_fragment(
         run.lab.spec().id,
@@ -341,8 +347,11 @@ fn link_fragment(page: &Page, audience: Audience) -> Option<String> {
 #[split_point("tools")]
 pub(crate) fn write_url(page: &Page) {
     let fragment = link_fragment(page, page.address_audience());
-    page.platform
-        .replace_fragment(&fragment.unwrap_or_else(|| script_fragment(&page.experiment.text)));
+    let mut fragment = fragment.unwrap_or_else(|| script_fragment(page));
+    if let Some(version) = page.experiment.version {
+        fragment += &format!("&work={version}");
+    }
+    page.platform.replace_fragment(&fragment);
     keep_for_reload(page);
 }
 
@@ -368,14 +377,33 @@ pub(crate) fn open_linked(page: &mut Page) {
     open_linked_or(page, None);
 }
 
-/// Opens the experiment in the address, if it has one. `later_source` replaces the address's text.
+/// Shows what another tab has made of the open experiment.
+pub(crate) fn follow_item(page: &mut Page) {
+    if page.experiment.is_open
+        && let Some(item) = page
+            .experiment
+            .version
+            .and_then(|seen| page.work.successor(seen))
+    {
+        show(page, item.body());
+    }
+}
+
+/// Opens the experiment in the address, if it has one. The saved item or else `later_source`
+/// replaces the address's text.
 fn open_linked_or(page: &mut Page, later_source: Option<&str>) {
     let link = Link::parse(page.labs(), &page.platform.url_fragment());
     let Some(text) = linked_text(&link) else {
         return;
     };
-    show(page, later_source.map_or(text, String::from));
-    if later_source.is_none() && matches!(link.target, LinkTarget::Script(_)) {
+    let version = link.value("work").and_then(|text| Version::parse(&text));
+    let item = version.and_then(|version| page.work.current(Kind::Experiment, version.id));
+    let later_source = item
+        .map(|item| item.body())
+        .or(later_source.map(String::from));
+    let is_from_link = later_source.is_none();
+    show(page, later_source.unwrap_or(text));
+    if is_from_link && matches!(link.target, LinkTarget::Script(_)) {
         warn_about_missing_program(page);
     }
 }

@@ -20,11 +20,13 @@ use crate::features::guide::{
 use crate::page::command::Command;
 use crate::page::platform::Region;
 use crate::page::{KeyPress, Page, PageMode};
-use crate::session::LiveCommand;
+use crate::persistence::storage::StorageArea;
+use crate::session::{LiveCommand, SavedSession};
 use lightcone_split::split_point;
 use std::cell::RefCell;
 use talk::Stops;
 
+const TALK_STORAGE_KEY: &str = "lightcone.talk";
 /// The page's shortcuts that lead to something that the stage does not have.
 const DISABLED_KEYS: [&str; 5] = ["d", "w", "/", "`", ":"];
 
@@ -46,7 +48,7 @@ pub(crate) fn start(page: &mut Page) {
         guide::leave(page);
     }
     // The last edit may still wait for its timer, and a detour is saved elsewhere.
-    page.save_open_run(None);
+    page.save_open_run();
     page.mode = PageMode::Presentation;
     page.presentation = PresentationState::default();
     page.notices.dismiss();
@@ -59,6 +61,36 @@ pub(crate) fn start(page: &mut Page) {
         s.set_presented(true);
     });
     page.platform.focus_after_render(Region::PresentationText);
+}
+
+/// Lets a reload during a detour find the way back to the talk.
+pub(crate) fn keep_for_reload(page: &Page) {
+    let talk = page.store.read().saved_talk();
+    let json = talk.map(|talk| talk.to_json(talk.tree.work.version.get()));
+    let storage = page.platform.storage();
+    storage.replace(StorageArea::Session, TALK_STORAGE_KEY, json.as_deref());
+}
+
+/// Starts the presentation that the address asks for. A reload stays where the speaker was.
+pub(crate) fn open_linked(page: &mut Page) {
+    page.mode = PageMode::Presentation;
+    let is_reload = page.platform.is_reload_or_history_navigation();
+    let stored = page
+        .platform
+        .storage()
+        .take(StorageArea::Session, TALK_STORAGE_KEY);
+    page.store.change(|s| {
+        if !is_reload {
+            s.viewer().wait_at_start();
+        }
+        s.set_presented(true);
+        if is_reload
+            && let Some(json) = stored
+            && let Ok(talk) = SavedSession::parse(s.labs(), &json)
+        {
+            s.resume_detour(talk);
+        }
+    });
 }
 
 pub(crate) fn end(page: &mut Page) {

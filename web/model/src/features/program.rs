@@ -5,12 +5,10 @@ mod handlers;
 pub mod recording;
 pub mod thumbnail;
 
-pub use handlers::{
-    ProgramState, RejectedEdit, TestRun, current_rejected_edit, keep_typed_text, shows_editor,
-};
+pub use handlers::{ProgramState, RejectedEdit, TestRun, current_rejected_edit, shows_editor};
 pub(crate) use handlers::{
-    apply_program_source, before_opening, handle, on_tests_message, restore_editor,
-    set_code_choice, show_interrupted_link_program,
+    after_undo, apply_program_source, before_opening, follow_item, handle, on_tests_message,
+    opening_session, restore_editor, set_code_choice, show_interrupted_link_program,
 };
 
 use lightcone_spec::{BuiltinScenario, LabSpec};

@@ -4,7 +4,7 @@ mod handlers;
 
 pub use handlers::{ScriptPanel, is_shown, view};
 pub(crate) use handlers::{
-    after_change, handle, refuse_if_draft_has_error, restore, show, show_faulty_text,
+    after_change, handle, refuse_if_faulty, restore, show, show_faulty_text,
 };
 
 use crate::session::{CommandEdit, NameTarget};
@@ -68,9 +68,8 @@ pub enum ScriptCommand {
     Edit(String),
     /// Opens a text as a new run.
     Start(String),
-    /// Shows the run's script again, in place of a text that has an error or is in another
-    /// notation.
-    DiscardDraft,
+    /// Shows the run's script again, in place of a text that has an error or is Mermaid.
+    Discard,
     /// The caret has moved to this byte.
     Select(usize),
     Hold(bool),

@@ -6,6 +6,7 @@ pub(crate) use policy::{Effect, InterpreterNeed, Policy, ProgramBudget, Subject,
 
 use super::panel_layout::{MainArea, PanelSlot, SplitterEdge};
 use super::screen::ScreenCommand;
+pub use super::typing::TypingStage;
 use crate::features::experiment::ExperimentCommand;
 use crate::features::export::{self, QuickExport};
 use crate::features::memory_trace::{self, FileId};
@@ -68,6 +69,8 @@ pub enum Command {
     /// A set-up field and its value as JSON.
     SetSetupField(&'static str, String),
     EditSteps(session::StepEdit),
+    /// The command for the text that a field has after a keystroke.
+    Typed(TypingStage, Box<Command>),
     /// Restarts the scenario without the user's actions.
     Reset,
     /// Cancels a long seek or export.
@@ -87,6 +90,8 @@ pub enum Command {
     /// Opens or closes a dialog that makes a run.
     RunDialog(Option<RunDialog>),
     StartScreen,
+    /// Does what the browser's Back button does.
+    Back,
     Work(WorkCommand),
 
     // The features.

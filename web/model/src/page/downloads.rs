@@ -4,6 +4,7 @@ use super::command::{Command, Effect, SupersededBy};
 use super::parts::{self, Part};
 use super::{Message, Page};
 use crate::features::program::ProgramCommand;
+use crate::features::script::ScriptCommand;
 
 const RETRY_BUTTON: (&str, Command) = ("Try again", Command::RetryDownload);
 
@@ -76,6 +77,16 @@ impl Page {
         );
     }
 
+    /// Keeps a script that was typed while its compiler is still on its way. Opening the run
+    /// compiles it.
+    pub(super) fn keep_waiting_script(&self) {
+        for (_, message) in self.downloads.waiting.iter().chain(&self.downloads.failed) {
+            if let Message::FromControl(Command::Script(ScriptCommand::Edit(text)), _) = message {
+                self.store.change(|s| s.set_faulty_script(text.clone()));
+            }
+        }
+    }
+
     /// Returns the message if it can be handled now.
     pub(super) fn hold_back_until_downloaded(&mut self, message: Message) -> Option<Message> {
         let needed = match &message {
@@ -128,6 +139,7 @@ impl Page {
             }
             if matches!(part, Part::DETAILS | Part::Interpreter | Part::All) {
                 self.download_remaining_parts();
+                self.follow_other_tabs();
             }
 
             return;

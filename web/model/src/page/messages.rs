@@ -8,6 +8,7 @@ use super::{KeyPress, Page, PageMode, RunIdentity, WorkerRole};
 use crate::features::open_files::message_for_paste;
 use crate::features::program::ProgramCommand;
 use crate::features::{guide, script};
+use crate::persistence::work::EarlierVersion;
 use lightcone_guides::glossary::Glossary;
 use std::rc::Rc;
 
@@ -46,6 +47,9 @@ pub enum Message {
     Leaving,
     /// The user has returned to this tab, perhaps from another one.
     Focused,
+    /// Another tab has saved something.
+    WorkChanged,
+    EarlierVersionsListed(Vec<EarlierVersion>),
     /// The user has gone back or forward, or changed the address.
     Navigated,
     /// A throttled render of the panels is due.
@@ -94,6 +98,8 @@ impl Message {
             | Message::WriteUrl
             | Message::Leaving
             | Message::Focused
+            | Message::WorkChanged
+            | Message::EarlierVersionsListed(_)
             | Message::Navigated
             | Message::RenderPanels
             | Message::GlossaryLoaded(_) => ProgramBudget::Command,
@@ -125,16 +131,7 @@ impl Page {
 
         match message {
             Message::Frame(ms) => return self.on_frame(ms),
-            Message::HiddenTabTick => {
-                if self.is_live_run_suspended() {
-                    self.throttle.restart_clock();
-                } else if self.platform.is_tab_hidden()
-                    && self.store.read().player.playback.is_playing()
-                {
-                    return self.on_animation_frame(self.platform.now_ms());
-                }
-                return false;
-            }
+            Message::HiddenTabTick => return self.on_hidden_tab_tick(),
             Message::Resized | Message::ChangedByScript => {
                 self.canvases.invalidate_diagram();
                 if matches!(message, Message::ChangedByScript) {
@@ -204,12 +201,23 @@ impl Page {
             Message::WriteUrl => return self.on_url_write_due(),
             Message::Leaving => {
                 self.url.is_leaving = true;
+                self.keep_waiting_script();
                 self.save_before_leaving();
                 return false;
             }
             Message::Focused => {
                 self.url.is_leaving = false;
-                return self.on_start_screen;
+                // A page that was frozen has missed the changes.
+                return self.update(Message::WorkChanged);
+            }
+            // These save nothing themselves, or two tabs would answer each other without end.
+            Message::WorkChanged => {
+                self.follow_other_tabs();
+                return true;
+            }
+            Message::EarlierVersionsListed(versions) => {
+                self.earlier_versions = versions.into();
+                return true;
             }
             Message::RenderPanels => return self.throttle.on_timer_expired(),
             Message::Navigated => self.on_navigation(),
@@ -217,6 +225,16 @@ impl Page {
 
         self.after_change();
         !self.throttle.is_render_deferred()
+    }
+
+    /// Returns whether the panels must render again.
+    fn on_hidden_tab_tick(&mut self) -> bool {
+        if self.is_live_run_suspended() {
+            self.throttle.restart_clock();
+        } else if self.platform.is_tab_hidden() && self.store.read().player.playback.is_playing() {
+            return self.on_animation_frame(self.platform.now_ms());
+        }
+        false
     }
 
     /// Returns whether the panels must render again.
@@ -236,7 +254,7 @@ impl Page {
     }
 
     /// Brings the page up to date after a message that may have changed the run.
-    fn after_change(&mut self) {
+    pub(crate) fn after_change(&mut self) {
         if let Some(menu) = &self.dialogs.context_menu
             && !menu.target.exists_in(self.store.read().run())
         {

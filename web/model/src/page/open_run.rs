@@ -3,7 +3,7 @@
 use super::command::Command;
 use super::screen::Section;
 use super::screen::handlers::load_saved_layout;
-use super::{Page, PageMode};
+use super::{Page, PageMode, mark_as_viewed};
 use crate::features::branches::BranchCommand;
 use crate::features::log_viewer::to_sentence;
 use crate::features::{experiment, guide, program, script};
@@ -21,7 +21,14 @@ use std::rc::Rc;
 const UNDO_BUTTON: (&str, Command) = ("Undo", Command::Branch(BranchCommand::Undo));
 
 impl Page {
-    /// Replaces the session. `undo_label` labels the undo step.
+    /// Shows another item, with its own undo history.
+    pub(crate) fn switch_to(&mut self, mut session: Session) {
+        let history = std::mem::take(&mut session.document.undo_history);
+        self.replace_session(session, String::new());
+        self.store.change(|s| s.document.undo_history = history);
+    }
+
+    /// Replaces the session, as an edit. `undo_label` labels the undo step.
     pub(crate) fn replace_session(&mut self, mut session: Session, undo_label: String) {
         session.viewer().set_diagram_length(self.diagram_length());
         self.guide.clear_animation_goal();
@@ -105,18 +112,17 @@ impl Page {
             Err(error) => {
                 self.notices
                     .error(to_sentence(&format!("The script has an error at {error}")));
-                script::show_faulty_text(self, text.into(), error);
+                script::show_faulty_text(self, text.into());
             }
         }
     }
 
-    fn open_session(&mut self, next: Session) {
+    pub(crate) fn open_session(&mut self, next: Session) {
         self.notices.dismiss();
         program::before_opening(self, next.lab());
-        let undo_label = format!("open {}", next.title());
         let was_custom_run = self.store.read().document.scenario().builtin().is_none();
         let previous = Rc::clone(&self.store.read().document.tree().work);
-        self.open_in_new_history_entry(next, undo_label);
+        self.open_in_new_history_entry(next);
         if was_custom_run {
             let text = if previous
                 .version
@@ -125,10 +131,10 @@ impl Page {
             {
                 "Your previous run is saved under Your work on the start screen."
             } else {
-                "Undo returns to your previous run."
+                "Back returns to your previous run."
             };
             self.notices.info(text.into());
-            self.notices.add_button(UNDO_BUTTON);
+            self.notices.add_button(("Back", Command::Back));
         }
         self.warn_about_setup();
     }
@@ -142,7 +148,14 @@ impl Page {
             .tree()
             .original_scenario
             .to_json();
-        self.open_scenario_json(&text);
+        if let Some(session) = self.parse_session(&text) {
+            self.add_history_entry();
+            self.replace_session(session, "reset the run".into());
+            self.store.change(Session::restart_talk);
+            self.notices
+                .info("Undo returns to your previous run.".into());
+            self.notices.add_button(UNDO_BUTTON);
+        }
     }
 
     pub(crate) fn open_builtin(&mut self, spec: &'static LabSpec, id: &str) {
@@ -190,13 +203,19 @@ impl Page {
         }
     }
 
+    /// Opens a run that the page has written. It becomes the user's work with their first edit.
     pub(crate) fn open_new_run(&mut self, scenario: Scenario) {
         program::before_opening(self, scenario.lab);
-        let session = Session::new(self.labs(), scenario);
+        // The address of a run that is only viewed would hold the user's program.
+        let is_example = !scenario.has_own_program();
+        let mut session = Session::new(self.labs(), scenario);
+        if is_example {
+            mark_as_viewed(&mut session);
+        }
         self.dialogs.run_dialog = None;
         self.notices.dismiss();
         guide::leave(self);
-        self.open_in_new_history_entry(session, "start a new run".into());
+        self.open_in_new_history_entry(session);
         self.warn_about_setup();
     }
 

@@ -28,8 +28,8 @@ impl Part {
     pub const SCRIPT: Part = Part::Named("script");
     /// What a click on the lab screen opens, such as a section's long form.
     pub const DETAILS: Part = Part::Named("details");
-    /// The start screen, which a link to a run never shows.
-    const START: Part = Part::Named("start");
+    /// The start screen, which a link to a run never shows, and the archive of earlier versions.
+    pub const START: Part = Part::Named("start");
     /// The layout of a run as rows, which a short one does not need.
     pub const ROWS: Part = Part::Named("rows");
     /// Guides, exercises and presentations.
@@ -105,6 +105,7 @@ pub(crate) fn for_address(platform: &dyn Platform) -> Vec<Part> {
 fn for_link_target(platform: &dyn Platform, target: &LinkTarget, fragment: &str) -> Vec<Part> {
     match target {
         LinkTarget::Builtin(lab, _) => vec![lab_part(platform.labs(), Some(lab))],
+        LinkTarget::Run(json) if json.contains("\"faulty_script\"") => vec![Part::All],
         LinkTarget::Run(json) if json.contains("\"script\"") => {
             vec![
                 lab_part(platform.labs(), lab_id_in_json(json)),

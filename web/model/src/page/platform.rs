@@ -34,6 +34,17 @@ pub type DecodedFiles = Result<Vec<(String, DecodedText)>, String>;
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct HistoryEntryId(pub f64);
 
+impl HistoryEntryId {
+    /// Names the entry in session storage.
+    pub(crate) fn tag(self) -> String {
+        self.0.to_bits().to_string()
+    }
+
+    pub(crate) fn from_tag(tag: &str) -> Option<HistoryEntryId> {
+        Some(HistoryEntryId(f64::from_bits(tag.parse().ok()?)))
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CanvasId {
     Diagram,
@@ -132,6 +143,8 @@ pub trait Platform: StorageHost {
     fn navigate_to_fragment(&self, fragment: &str);
     /// Adds an entry with the same address as the current one.
     fn push_history_entry(&self);
+    fn go_back(&self);
+    fn set_history_entry_id(&self, id: HistoryEntryId);
     /// `None` if the user has just followed a link or typed an address.
     fn history_entry_id(&self) -> Option<HistoryEntryId>;
     /// Gives the current entry an id unless it has one.

@@ -37,7 +37,7 @@ impl Page {
             self.guide.clear_animation_goal();
         }
         let run_before = self.store.read().document.scenario_cache_key();
-        let is_refused = effect == Effect::EditsScript && script::refuse_if_draft_has_error(self);
+        let is_refused = effect == Effect::NeedsValidScript && script::refuse_if_faulty(self);
         if !is_refused {
             self.route(command);
         }
@@ -94,6 +94,8 @@ impl Page {
             Command::EditSteps(edit) => self.edit_steps(edit),
             Command::ToggleSwitch(name) => self.toggle_switch(name),
             Command::SetSetupField(field, json) => self.set_setup_field(field, &json),
+            Command::Typed(stage, command) => self.handle_typing(stage, *command),
+            Command::Back => self.platform.go_back(),
             Command::StartScreen => self.show_start_screen(),
             Command::Work(command) => start::handle(self, command),
             Command::RunDialog(dialog) => self.dialogs.run_dialog = dialog,
@@ -139,7 +141,7 @@ impl Page {
             Command::Help { open } => self.dialogs.help_open = open,
             Command::Menu(menu) => self.set_context_menu(menu),
             Command::Refuse(reason) => self.notices.info(reason),
-            Command::DismissNotice => self.notices.dismiss(),
+            Command::DismissNotice => self.dismiss_notice(),
         }
     }
 

@@ -1,132 +1,22 @@
-//! Saves the open run as work, and finds the saved run that an address refers to.
+//! Saves the open run as work, and follows what other tabs save.
 
-use super::Page;
+use super::addresses::current_session;
 use super::command::Command;
-use super::platform::Platform;
+use super::parts::Part;
+use super::{Page, PageMode};
 use crate::features::guide::{self, GuideSource};
-use crate::features::start::WorkCommand;
-use crate::persistence::share_link::{Link, holds_run};
-use crate::persistence::storage::StorageArea;
-use crate::persistence::work::{Item, Kind, NOT_SAVED_WARNING, Version, hash, stored_items};
-use crate::session::{PlayerCommand, SavedSession, Session};
+use crate::features::start::{self, WorkCommand};
+use crate::features::{documents, experiment, program};
+use crate::persistence::work::{Item, Kind, NOT_SAVED_WARNING, Version, hash};
+use crate::session::Session;
 use lightcone_scenario::Scenario;
-
-/// Starts the address of a run that is only in this browser.
-pub(super) const STORED_RUN_FRAGMENT: &str = "s=stored";
-/// The session that a reload restores, whether or not it is the user's work.
-const TAB_RUN_KEY: &str = "lightcone.run";
-/// The session of the history entry that was left last, so that Back restores its view too.
-const PREVIOUS_TAB_RUN_KEY: &str = "lightcone.left";
-/// The history entry that [`TAB_RUN_KEY`] belongs to.
-const TAB_RUN_ENTRY_KEY: &str = "lightcone.run-entry";
-/// Precedes a saved run's id in the links that the start screens of released versions wrote.
-const RELEASED_ID_FIELD: &str = "&recent=";
+use std::rc::Rc;
 
 const SAVE_WORK_BUTTON: (&str, Command) = ("Save all work", Command::Work(WorkCommand::SaveBackup));
 
-/// The address of a run that is only in this browser: in the user's work with this version, or else
-/// in this tab. It names a program's lab, so that the interpreter is downloaded.
-pub(super) fn stored_run_fragment(version: Option<Version>, has_program: bool) -> String {
-    let lab = if has_program { "&lab=program" } else { "" };
-    let work = version.map_or(String::new(), |version| format!("&work={version}"));
-    format!("{STORED_RUN_FRAGMENT}{lab}{work}")
-}
-
-/// The URL fragment that opens a saved run at its end.
-pub fn run_link(item: &Item) -> String {
-    stored_run_fragment(Some(item.version), item.has_program) + "&end=1"
-}
-
-/// Whether the page has been loaded again in the entry with this [tag](Page::entry_tag). The
-/// address cannot tell, because the old page may write it after the browser has begun to reload.
-pub(crate) fn is_reload_of(platform: &dyn Platform, tag: &str) -> bool {
-    let entry = platform.history_entry_id();
-    platform.is_reload_or_history_navigation()
-        && entry.is_some_and(|id| id.0.to_bits().to_string() == tag)
-}
-
-/// The session that this tab last had at an address.
-fn tab_session(platform: &dyn Platform, fragment: &str) -> Option<String> {
-    let read = |key| platform.storage().read(StorageArea::Session, key);
-    if read(TAB_RUN_ENTRY_KEY).is_some_and(|tag| is_reload_of(platform, &tag)) {
-        return read(TAB_RUN_KEY);
-    }
-    // Releases kept a copy for new tabs, and stored only a link if the session did not fit.
-    let places = [
-        (StorageArea::Session, TAB_RUN_KEY),
-        (StorageArea::Session, PREVIOUS_TAB_RUN_KEY),
-        (StorageArea::Local, TAB_RUN_KEY),
-    ];
-    let is_unnamed = fragment.split("&guide=").next() == Some(STORED_RUN_FRAGMENT);
-    let mut texts = places
-        .into_iter()
-        .filter_map(|(area, key)| platform.storage().read(area, key));
-    texts.find(|text| {
-        SavedSession::belongs_to_hash(text, fragment) || (is_unnamed && holds_run(text))
-    })
-}
-
-/// The saved run that the address refers to: by its id, by its version, or by the hash of the link
-/// that it was saved under. If the version has been replaced, this is the newest one.
-fn linked_item<'a>(platform: &dyn Platform, runs: &'a [Item]) -> Option<&'a Item> {
-    let fragment = platform.url_fragment();
-    let newest = |id: u64| runs.iter().find(|run| run.version.id == id);
-    if let Some((_, id)) = fragment.rsplit_once(RELEASED_ID_FIELD) {
-        return newest(id.parse().ok()?);
-    }
-    let Some(version) = Link::parse(platform.labs(), &fragment).value("work") else {
-        let alias = hash(&fragment);
-        return runs.iter().find(|run| run.alias == alias);
-    };
-    let version = Version::parse(&version)?;
-    let exact = runs.iter().find(|run| run.version == version);
-    exact.or_else(|| newest(version.id))
-}
-
-/// Whether [`resolve_address`] will prefer a stored session to the link.
-pub(crate) fn has_stored_session(platform: &dyn Platform) -> bool {
-    tab_session(platform, &platform.url_fragment()).is_some()
-        || linked_item(platform, &stored_items(platform, Some(Kind::Run))).is_some()
-}
-
-pub(super) enum Address {
-    /// A session with all its branches.
-    Stored(Box<Session>),
-    Link(String),
-}
-
-/// What the address stands for. This tab's session comes first, then a saved run from `runs`, and
-/// then the link itself.
-pub(super) fn resolve_address(platform: &dyn Platform, runs: &[Item]) -> Address {
-    let fragment = platform.url_fragment();
-    let item = linked_item(platform, runs);
-    let body = item.map(Item::body);
-    let texts = [tab_session(platform, &fragment), body.clone()];
-    for text in texts.into_iter().flatten() {
-        if holds_run(&text) {
-            return Address::Link(text);
-        }
-        let Ok(saved) = SavedSession::parse(platform.labs(), &text) else {
-            continue;
-        };
-        if body == Some(text) {
-            saved.tree.work.version.set(item.map(|item| item.version));
-        }
-        let mut session = Session::from_saved(platform.labs(), saved);
-        if fragment.ends_with("&end=1") || fragment.contains(RELEASED_ID_FIELD) {
-            session
-                .viewer()
-                .handle_player_command(PlayerCommand::SeekEdge { end: true });
-        }
-        return Address::Stored(Box::new(session));
-    }
-    // The run may have been deleted. The rest of a released link still holds one branch.
-    let end = fragment.find(RELEASED_ID_FIELD).unwrap_or(fragment.len());
-    Address::Link(fragment[..end].into())
-}
-
-/// Notes that the run is a link's, and not the user's work, as long as it stays as it is now.
-pub(super) fn mark_as_viewed(session: &mut Session) {
+/// Notes that the run is a link's or an example, and not the user's work, as long as it stays as it
+/// is now.
+pub(crate) fn mark_as_viewed(session: &mut Session) {
     let revision = session.snapshot_for_storage(String::new()).revision();
     session
         .document
@@ -151,16 +41,20 @@ impl Page {
         }
     }
 
-    /// Saves the open run in the place of its earlier revision. `link` is its address.
-    pub(super) fn save_run(&self, link: &str) -> Version {
+    /// Saves the open run in the place of its earlier revision.
+    pub(super) fn save_run(&self, address: &str) -> Version {
         let saved = self.store.change(|s| s.snapshot_for_storage(String::new()));
-        saved.tree.work.viewed_revision.set(None);
+        let link = &saved.tree.work;
+        link.viewed_revision.set(None);
         let revision = saved.revision();
-        let seen = saved.tree.work.version.get();
-        // Opening the same link twice makes one item. This tab gets its own with its first edit.
+        let seen = link.version.get();
+        // Opening the same file twice makes one item. This tab gets its own with its first edit,
+        // and not earlier, even if that item changes.
+        let twin = link.twin.get().filter(|twin| twin.revision == revision);
         if seen.is_none()
-            && let Some(same) = self.work.find_revision(Kind::Run, revision)
+            && let Some(same) = twin.or_else(|| self.work.find_revision(Kind::Run, revision))
         {
+            link.twin.set(Some(same));
             return same;
         }
 
@@ -169,46 +63,57 @@ impl Page {
         item.version.revision = revision;
         item.lab = session.lab().spec().title.into();
         item.has_program = session.document.program().is_some();
-        item.alias = hash(link);
+        item.alias = hash(address);
         let version = self.work.save(item, seen);
-        saved.tree.work.version.set(Some(version));
+        link.version.set(Some(version));
         version
     }
 
-    /// Lets a reload of this address restore the session.
-    pub(super) fn keep_for_reload(&self, fragment: &str) {
-        if self.mode.is_embedded() {
+    /// Brings all that is open up to date with what other tabs have saved.
+    pub(super) fn follow_other_tabs(&mut self) {
+        start::list_work(self);
+        if self.mode != PageMode::Normal || !self.platform.has_part(Part::All) {
             return;
         }
-        let saved = self
-            .store
-            .change(|s| s.snapshot_for_storage(fragment.into()));
-        // After a reload, a run whose save has failed must count as new.
-        let version = saved.tree.work.version.get();
-        let json = saved.to_json(version.filter(|version| self.work.is_saved(*version)));
-        self.platform
-            .storage()
-            .replace(StorageArea::Session, TAB_RUN_KEY, Some(&json));
-        self.platform.storage().replace(
-            StorageArea::Session,
-            TAB_RUN_ENTRY_KEY,
-            Some(&self.entry_tag()),
-        );
+        self.follow_run();
+        program::follow_item(self);
+        experiment::follow_item(self);
+        documents::follow_items(self);
     }
 
-    pub(super) fn keep_for_back(&self) {
-        let storage = self.platform.storage();
-        let run = storage.read(StorageArea::Session, TAB_RUN_KEY);
-        storage.replace(StorageArea::Session, PREVIOUS_TAB_RUN_KEY, run.as_deref());
+    fn follow_run(&mut self) {
+        let Some(mut current) = current_session(&*self.platform, &self.work, &self.store.read())
+        else {
+            return;
+        };
+        let shown = self.store.change(|s| s.snapshot_for_storage(String::new()));
+        // An edit that is about to be saved is newer still.
+        if shown.tree.work.version.get().map(|seen| seen.revision) == Some(shown.revision()) {
+            shown.tree.work.assign(&current.document.tree().work);
+            current.document.set_work_link(Rc::clone(&shown.tree.work));
+            current.viewer().set_diagram_length(self.diagram_length());
+            self.store
+                .change(|s| s.replace(current, "the change in another tab".into()));
+            self.after_change();
+        }
     }
 
-    /// Warns once after a save has failed. Returns whether the page must render.
+    pub(super) fn dismiss_notice(&mut self) {
+        self.url.is_warning_dismissed |= self.notices.button() == Some(SAVE_WORK_BUTTON);
+        self.notices.dismiss();
+    }
+
+    /// Warns after a save has failed. Returns whether the page must render.
     pub(super) fn report_unsaved_work(&mut self) -> bool {
         let is_unsaved = self.work.has_unsaved_work();
         let was_unsaved = std::mem::replace(&mut self.url.has_storage_warning, is_unsaved);
-        if was_unsaved == is_unsaved {
+        // An edit dismisses any notice, but only the user may dismiss this one for good.
+        let is_covered =
+            is_unsaved && self.notices.text().is_none() && !self.url.is_warning_dismissed;
+        if was_unsaved == is_unsaved && !is_covered {
             return false;
         }
+        self.url.is_warning_dismissed = false;
         if is_unsaved {
             self.notices.error(NOT_SAVED_WARNING.into());
             self.notices.add_button(SAVE_WORK_BUTTON);
@@ -239,21 +144,40 @@ impl Page {
     /// Whether a card of the start screen or the gallery leads to the open run.
     pub(crate) fn shows_example(&self) -> bool {
         let session = self.store.read();
-        let tree = session.document.tree();
-        // Playing on moves the end, which is no change.
-        let scenario = Scenario {
-            until_us: tree.original_scenario.until_us,
-            ..session.document.scenario()
-        };
-        let has_own_words = scenario.subtitle() != tree.original_scenario.subtitle()
-            || scenario.title != tree.original_scenario.title
-            || scenario.has_user_names()
-            || !scenario.own_steps().is_empty()
-            || scenario.replacements() != tree.original_scenario.replacements();
-        scenario.builtin().is_some()
-            && tree.branches().len() == 1
-            && tree.work.faulty_script.borrow().is_none()
-            && !has_own_words
-            && !scenario.has_own_program()
+        session.document.tree().branches().len() == 1
+            && !session.run().scenario().has_own_program()
+            && is_unchanged(&session)
     }
+
+    /// The saved program, if the open run is just one of its scenarios. The program is then all the
+    /// work that there is, and the run gets no card of its own.
+    pub(crate) fn program_shown_alone(&self) -> Option<Version> {
+        let session = self.store.read();
+        let tree = session.document.tree();
+        let version = tree.work.program.get()?;
+        let program = session.document.program()?;
+        let is_alone = tree.work.version.get().is_none()
+            && program.tests.is_none()
+            && program.processes.is_none()
+            && !tree.has_own_branches()
+            && is_unchanged(&session);
+        is_alone.then_some(version)
+    }
+}
+
+/// Whether the run is one of its lab's scenarios, with no action or word of the user's.
+fn is_unchanged(session: &Session) -> bool {
+    let original = &session.document.tree().original_scenario;
+    // Playing on moves the end, which is no change.
+    let scenario = Scenario {
+        until_us: original.until_us,
+        ..session.document.scenario()
+    };
+    let has_own_words = scenario.subtitle() != original.subtitle()
+        || scenario.title != original.title
+        || scenario.has_user_names()
+        || !scenario.own_steps().is_empty()
+        || scenario.replacements() != original.replacements()
+        || scenario.faulty_script().is_some();
+    scenario.builtin().is_some() && !has_own_words
 }

@@ -1,5 +1,6 @@
 //! Builds the page from the URL and from what earlier visits have stored.
 
+use super::addresses::recover_entry_id;
 use super::frame_throttle::FrameThrottle;
 use super::platform::Platform;
 use super::screen::ScreenState;
@@ -13,7 +14,7 @@ use crate::features::imported::{self, ImportedScreen};
 use crate::features::memory_trace::{self, MEMORY_TRACE_STORAGE_KEY};
 use crate::features::{
     challenge, documents, embed, experiment, explore, export, guide, history_check, log_viewer,
-    presentation, program, script,
+    presentation, program, script, start,
 };
 use crate::persistence::storage::StorageArea;
 use crate::persistence::work::WorkStore;
@@ -21,9 +22,15 @@ use crate::session::Session;
 use std::cell::Cell;
 use std::rc::Rc;
 
+/// `static/recover.js` sets this before it reloads the page, because the site has been replaced.
+const UPDATED_KEY: &str = "lightcone.updated";
+const UPDATED_NOTICE: &str = "Lightcone has been updated, and your work is kept. If you were \
+                              opening a file or starting a search, do that again.";
+
 impl Page {
     pub fn open(platform: Rc<dyn Platform>) -> Page {
         let _non_blocking = platform.limit_program_time(PROGRAM_COMMAND_BUDGET_MS);
+        recover_entry_id(&*platform);
         let work = Rc::new(WorkStore::new(platform.clone()));
         let (session, problem) = initial_session(&*platform, &work);
         let mut page = Page::new(platform, work, session);
@@ -56,6 +63,7 @@ impl Page {
             mode: PageMode::Normal,
             diagram_only: false,
             on_start_screen: is_start_url(&*platform),
+            earlier_versions: Rc::default(),
             glossary: None,
             parent_page: None,
             challenge: challenge::Challenges::new(platform.labs(), &work),
@@ -81,11 +89,7 @@ impl Page {
     fn finish_startup(&mut self) -> bool {
         self.platform.set_theme(self.theme);
         if self.platform.query_param("present").is_some() {
-            self.mode = PageMode::Presentation;
-            self.store.change(|s| {
-                s.viewer().wait_at_start();
-                s.set_presented(true);
-            });
+            presentation::open_linked(self);
         } else {
             self.parent_page = embed::apply_query(self);
         }
@@ -101,6 +105,17 @@ impl Page {
         self.update_direction();
         imported::restore(self);
         experiment::restore(self);
+        program::follow_item(self);
+        start::list_work(self);
+        if self
+            .platform
+            .storage()
+            .take(StorageArea::Session, UPDATED_KEY)
+            .is_some()
+        {
+            self.notices.info(UPDATED_NOTICE.into());
+            self.notices.keep_until_dismissed();
+        }
         self.platform.request_frame();
         is_explained
     }

@@ -1,25 +1,23 @@
 //! Keeps the URL, the browser's history and the stored run in step with the session.
 //!
-//! Each entry in the browser's history has its own run and undo steps, which Back and Forward
-//! restore.
-//!
 //! The *fragment*, or hash, is the part of the address after `#`. A *stand-in* is the run that is
 //! shown when a link fails. A *placeholder* is any run that the user has not asked for: a stand-in,
 //! or the run behind the start screen or behind a guide or program that is still loading.
 
+use super::addresses::{Address, current_session, resolve_address, stored_run_fragment};
+use super::history::LeftEntries;
 use super::notices::SAVE_FILE_BUTTON;
 use super::parts::Part;
 use super::platform::{Callback, Guard, HistoryEntryId, Platform};
-use super::saving::{Address, mark_as_viewed, resolve_address, stored_run_fragment};
+use super::saving::mark_as_viewed;
 use super::{Message, Page, PageMode};
 use crate::features::embed::embedded_parts;
 use crate::features::log_viewer::to_sentence;
-use crate::features::{documents, experiment, export, guide, program, script as script_panel};
+use crate::features::{documents, experiment, export, guide, program, start};
+use crate::persistence::migrations;
 use crate::persistence::share_link::{self, Link, LinkTarget, join_sentences};
-use crate::persistence::work::{Kind, WorkStore};
-use crate::session::{
-    SavedSession, ScenarioCacheKey, Session, UndoHistory, default_scenario, landing_session,
-};
+use crate::persistence::work::{RUN_SAVE_DELAY_MS_MAX, WorkStore};
+use crate::session::{ScenarioCacheKey, Session, default_scenario, landing_session};
 use lightcone_program::Edition;
 use lightcone_scenario::{Audience, Labs, Scenario, Shared};
 use lightcone_script as script;
@@ -28,10 +26,6 @@ use std::cell::RefCell;
 
 /// Debounce time for writing the URL.
 const URL_DEBOUNCE_MS: u32 = 350;
-/// Changes that never pause are saved this often. With a slow frame, that is still within 2 s.
-const SAVE_DELAY_MS_MAX: u32 = 1_500;
-/// Number of history entries whose runs stay in memory. Browsers keep about as many entries.
-const ENTRIES_MAX: usize = 50;
 
 /// The URL and history entries as the page last saw them.
 pub(crate) struct UrlState {
@@ -39,14 +33,15 @@ pub(crate) struct UrlState {
     hash: RefCell<String>,
     /// The entry of the browser's history that the open run belongs to.
     entry: HistoryEntryId,
-    /// The runs of the entries left most recently, oldest first, each with its own undo history.
-    previous_entries: Vec<PreviousEntry>,
+    left_entries: LeftEntries,
     /// The timer for the next write of the URL.
     write_timer: Option<Guard>,
     /// Like `write_timer`, but later changes do not postpone it.
     deadline_timer: Option<Guard>,
     /// Whether the user has been told that a save has failed.
     pub(super) has_storage_warning: bool,
+    /// Whether the user has closed that warning.
+    pub(super) is_warning_dismissed: bool,
     /// Whether the tab may be about to close. Changes are then saved at once, because a timer may
     /// never fire, and the code editor sends its last edit only at that point.
     pub(super) is_leaving: bool,
@@ -58,12 +53,6 @@ pub(crate) struct UrlState {
     stand_in: Option<ScenarioCacheKey>,
 }
 
-struct PreviousEntry {
-    id: HistoryEntryId,
-    session: SavedSession,
-    undo_history: UndoHistory,
-}
-
 impl UrlState {
     pub(crate) fn new(platform: &dyn Platform) -> UrlState {
         let hash = RefCell::new(platform.url_fragment());
@@ -71,10 +60,11 @@ impl UrlState {
         UrlState {
             hash,
             entry,
-            previous_entries: Vec::new(),
+            left_entries: LeftEntries::default(),
             write_timer: None,
             deadline_timer: None,
             has_storage_warning: false,
+            is_warning_dismissed: false,
             is_leaving: false,
             awaits_program: false,
             stand_in: None,
@@ -98,9 +88,9 @@ impl UrlState {
 impl Page {
     /// Opens a run in a new entry of the browser's history. The entry is added at once: Back may be
     /// the very next thing.
-    pub(crate) fn open_in_new_history_entry(&mut self, session: Session, undo_label: String) {
+    pub(crate) fn open_in_new_history_entry(&mut self, session: Session) {
         self.add_history_entry();
-        self.replace_session(session, undo_label);
+        self.switch_to(session);
         self.store.change(Session::restart_talk);
         self.write_url_and_save();
     }
@@ -126,16 +116,7 @@ impl Page {
         let entry = std::mem::replace(&mut self.url.entry, self.platform.ensure_history_entry_id());
         // If the open run is only a stand-in, Back must try the link again.
         if self.url.stand_in.take().is_none() && !self.url.awaits_program {
-            self.url
-                .previous_entries
-                .push(self.store.change(|s| PreviousEntry {
-                    id: entry,
-                    session: s.snapshot_for_storage(String::new()),
-                    undo_history: s.document.undo_history.clone(),
-                }));
-        }
-        if self.url.previous_entries.len() > ENTRIES_MAX {
-            self.url.previous_entries.remove(0);
+            self.store.change(|s| self.url.left_entries.add(entry, s));
         }
         self.url.reread_hash(&*self.platform);
     }
@@ -155,8 +136,12 @@ impl Page {
 
     /// Once the user changes the stand-in, it needs an address of its own.
     pub(super) fn leave_failed_link_if_changed(&mut self) {
-        let current = self.store.read().document.scenario_cache_key();
-        if self.url.stand_in.is_some_and(|key| key != current) {
+        let s = self.store.read();
+        let is_changed = |key: ScenarioCacheKey| {
+            key != s.document.scenario_cache_key() || s.run().scenario().faulty_script().is_some()
+        };
+        if self.url.stand_in.is_some_and(is_changed) {
+            drop(s);
             self.add_history_entry();
         }
     }
@@ -185,12 +170,9 @@ impl Page {
             self.leave_history_entry();
             guide::leave(self);
             self.notices.dismiss();
-            self.replace_session(
-                landing_session(self.labs()),
-                "go to the start screen".into(),
-            );
+            self.switch_to(landing_session(self.labs()));
             self.on_start_screen = true;
-            return;
+            return start::list_work(self);
         }
         self.platform.take_stopped_load();
 
@@ -199,34 +181,30 @@ impl Page {
             .platform
             .history_entry_id()
             .filter(|id| *id != self.url.entry);
-        let previous = self
-            .url
-            .previous_entries
-            .extract_if(.., |entry| Some(entry.id) == revisited)
-            .last();
-        // Following a link can be undone. Back and Forward cannot: undo continues where it was in
-        // that entry.
-        let (target, history) = match previous {
-            Some(entry) => (
-                Some(Ok((Session::from_saved(self.labs(), entry.session), None))),
-                Some(entry.undo_history),
-            ),
-            None => (
-                session_from_url(&*self.platform, &self.work),
-                revisited.map(|_| UndoHistory::default()),
-            ),
+        let labs = self.labs();
+        let target = match revisited.filter(|id| self.url.left_entries.contains(*id)) {
+            Some(id) => {
+                self.leave_history_entry();
+                self.url.left_entries.take(labs, id).map(|left| {
+                    let current = current_session(&*self.platform, &self.work, &left);
+                    Ok((current.unwrap_or(left), None))
+                })
+            }
+            None => {
+                // Leaving would replace the session that the tab has stored for this address.
+                let linked = session_from_url(&*self.platform, &self.work);
+                self.leave_history_entry();
+                linked
+            }
         };
-        self.leave_history_entry();
-        let (session, problem) = match target {
+        let (mut session, problem) = match target {
             Some(Ok(opened)) => opened,
             Some(Err(message)) => return self.report_failed_link(message),
             None => return,
         };
-        self.replace_session(session, "open a link".into());
+        self.url.left_entries.continue_undo_history(&mut session);
+        self.switch_to(session);
 
-        if let Some(history) = history {
-            self.store.change(|s| s.document.undo_history = history);
-        }
         // A notice may offer to undo something in the run that was left.
         self.notices.dismiss();
         let is_explained = program::show_interrupted_link_program(self);
@@ -239,6 +217,7 @@ impl Page {
         guide::open_linked_guide(self);
         documents::open_linked_exercise(self);
         experiment::open_linked(self);
+        program::follow_item(self);
     }
 
     pub(crate) fn schedule_url_write(&mut self) {
@@ -255,7 +234,7 @@ impl Page {
         let timer = |delay_ms| self.platform.set_timeout(delay_ms, Message::WriteUrl);
         self.url.write_timer = Some(timer(URL_DEBOUNCE_MS));
         let deadline = &mut self.url.deadline_timer;
-        deadline.get_or_insert_with(|| timer(SAVE_DELAY_MS_MAX));
+        deadline.get_or_insert_with(|| timer(RUN_SAVE_DELAY_MS_MAX));
     }
 
     /// Does what [`Page::schedule_url_write`] has postponed. Returns whether the page must render.
@@ -286,31 +265,17 @@ impl Page {
     pub(crate) fn save_before_leaving(&mut self) {
         self.work.retry();
         guide::save_results(self);
-        self.save_open_run(None);
+        self.save_open_run();
     }
 
     /// Names the entry of the browser's history that the page shows.
     pub(crate) fn entry_tag(&self) -> String {
-        self.url.entry.0.to_bits().to_string()
+        self.url.entry.tag()
     }
 
     /// Saves the open run, unless it is a placeholder or an experiment is open.
-    ///
-    /// A closing tab calls this directly, since it may handle no further message. For the same
-    /// reason, it passes the Script panel's text as `typed_script`: the page may not have seen it.
-    pub fn save_open_run(&self, typed_script: Option<String>) {
+    pub(crate) fn save_open_run(&self) {
         if !self.shows_placeholder() && !self.experiment.is_open {
-            if let Some(typed) = typed_script
-                && script_panel::view(self).is_some_and(|view| view.text != typed)
-            {
-                self.store
-                    .read()
-                    .document
-                    .tree()
-                    .work
-                    .faulty_script
-                    .replace(Some(typed));
-            }
             self.save_and_choose_address();
             self.keep_for_reload(&self.url.hash.borrow());
         }
@@ -321,6 +286,7 @@ impl Page {
         if self.url.is_outdated(&*self.platform) || self.shows_placeholder() {
             return;
         }
+        self.keep_former_address();
         if self.experiment.is_open {
             experiment::write_url(self);
         } else {
@@ -401,7 +367,7 @@ impl Page {
                 // A guide's run or an example is not the user's work. Detach it from any item that
                 // was saved earlier, so that this item stays as it is.
                 self.store.read().document.tree().work.version.set(None);
-            } else if !self.is_only_viewed() {
+            } else if !self.is_only_viewed() && self.program_shown_alone().is_none() {
                 self.save_run(&link);
             }
             return link;
@@ -411,6 +377,8 @@ impl Page {
         let version = if is_guide_run && has_program {
             self.store.read().document.tree().work.version.set(None);
             None
+        } else if let Some(program) = self.program_shown_alone() {
+            Some(program)
         } else {
             Some(self.save_run(""))
         };
@@ -509,8 +477,11 @@ fn session_from_url(platform: &dyn Platform, work: &WorkStore) -> Option<LinkRes
     if platform.url_fragment().is_empty() {
         return None;
     }
-    let hash = match resolve_address(platform, &work.items(Some(Kind::Run))) {
-        Address::Stored(session) => return Some(Ok((*session, None))),
+    let hash = match resolve_address(platform, work) {
+        Address::Stored(session) => {
+            let current = current_session(platform, work, &session);
+            return Some(Ok((current.unwrap_or(*session), None)));
+        }
         Address::Link(hash) => hash,
     };
     let mut opened = session_from_link(platform, &hash);
@@ -522,13 +493,7 @@ fn session_from_url(platform: &dyn Platform, work: &WorkStore) -> Option<LinkRes
 
 fn session_from_link(platform: &dyn Platform, hash: &str) -> LinkResult {
     let link = Link::parse(platform.labs(), hash);
-    let compile = |text: &str| match link.value("edition").as_deref() {
-        None | Some("1") => script::compile_first_edition(platform.labs(), text),
-        Some("2") => script::compile_second_edition(platform.labs(), text),
-        Some("3") => script::compile_third_edition(platform.labs(), text),
-        Some("4") => script::compile_fourth_edition(platform.labs(), text),
-        Some(_) => script::compile(platform.labs(), text, None),
-    };
+    let edition = link.value("edition");
     match &link.target {
         // The lab's first scenario waits behind the experiment's screen.
         LinkTarget::Script(text) if script::experiment::is_experiment(text) => {
@@ -536,21 +501,23 @@ fn session_from_link(platform: &dyn Platform, hash: &str) -> LinkResult {
             let spec = lab.unwrap_or(platform.labs().native[0]).spec();
             session_from_builtin(platform.labs(), &spec.scenarios[0]).map(|session| (session, None))
         }
-        LinkTarget::Script(text) => match compile(text) {
-            Ok(compiled) => Ok(open_linked_run(
-                platform.labs(),
-                compiled.scenario,
-                &compiled.notes,
-                &link,
-            )),
-            Err(e) => fall_back_to_lab(
-                platform.labs(),
-                script::lab_id(text),
-                &to_sentence(&format!(
-                    "The link cannot be opened. Its script has an error at {e}"
+        LinkTarget::Script(text) => {
+            match migrations::compile_linked_script(platform.labs(), text, edition.as_deref()) {
+                Ok(compiled) => Ok(open_linked_run(
+                    platform.labs(),
+                    compiled.scenario,
+                    &compiled.notes,
+                    &link,
                 )),
-            ),
-        },
+                Err(e) => fall_back_to_lab(
+                    platform.labs(),
+                    script::lab_id(text),
+                    &to_sentence(&format!(
+                        "The link cannot be opened. Its script has an error at {e}"
+                    )),
+                ),
+            }
+        }
         LinkTarget::Run(text) => match platform.labs().parse(text) {
             Ok(scenario) => Ok(open_linked_run(platform.labs(), scenario, &[], &link)),
             Err(e) => fall_back_to_lab(

@@ -12,7 +12,27 @@ pub enum StorageArea {
 /// What the user's work needs of the page's surroundings.
 pub trait StorageHost {
     fn storage(&self) -> &dyn Storage;
+    fn archive(&self) -> &dyn Archive;
     fn unix_time_ms(&self) -> u64;
+}
+
+pub type Reply<T> = Box<dyn FnOnce(T)>;
+/// A key and its value.
+pub type ArchiveEntry = (String, String);
+
+/// The browser's database, which all tabs share. It is far larger than local storage, but answers
+/// later, so a closing tab cannot use it. Requests are carried out in their order. `None` and
+/// `false` mean that the browser has refused.
+pub trait Archive {
+    fn keys(&self, on_done: Reply<Option<Vec<String>>>);
+
+    /// Reads the entry with this key, or else all of them.
+    fn read(&self, key: Option<String>, on_done: Reply<Option<Vec<ArchiveEntry>>>);
+
+    /// Writes all entries or none.
+    fn write(&self, entries: Vec<ArchiveEntry>, on_done: Reply<bool>);
+
+    fn remove(&self, keys: Vec<String>, on_done: Reply<bool>);
 }
 
 /// The browser's key-value storage.

@@ -14,13 +14,15 @@
 mod backup;
 mod earlier;
 mod item;
-mod released;
+mod replacement;
 
-pub(crate) use backup::is_backup;
-pub use earlier::{EarlierVersion, Replacement};
+pub(crate) use backup::{Restored, is_backup};
+pub use earlier::{EarlierVersion, EarlierVersions};
 pub use item::{Item, Kind, Version};
 pub(crate) use item::{hash, text_field};
+pub use replacement::Replacement;
 
+use super::migrations::items as released;
 use super::storage::StorageArea::Local;
 use super::storage::StorageHost;
 use item::KEY_PREFIX;
@@ -35,6 +37,12 @@ pub const NOT_SAVED_WARNING: &str =
 pub const EVICTION_WARNING: &str = "Your work is kept only in this browser. Safari may delete it \
                                     after a week without a visit.";
 
+/// The page saves a run at most this long after a change, and all other work at once.
+pub(crate) const RUN_SAVE_DELAY_MS_MAX: u32 = 800;
+/// A text that has rested so long stays as an earlier version. This is a little under the two
+/// seconds that the manual promises, because timers are late.
+const REST_MS_MIN: u64 = 1_800;
+
 /// A save that storage has refused so far.
 struct PendingSave {
     item: Item,
@@ -44,6 +52,7 @@ struct PendingSave {
 
 pub struct WorkStore {
     host: Rc<dyn StorageHost>,
+    pub earlier: Rc<EarlierVersions>,
     /// The saves that have failed. Their items can be listed, opened and backed up until the tab
     /// closes.
     pending: RefCell<Vec<PendingSave>>,
@@ -63,6 +72,7 @@ impl PartialEq for WorkStore {
 impl WorkStore {
     pub fn new(host: Rc<dyn StorageHost>) -> WorkStore {
         WorkStore {
+            earlier: EarlierVersions::new(Rc::clone(&host)),
             host,
             pending: RefCell::default(),
             is_read_only: Cell::new(false),
@@ -98,8 +108,15 @@ impl WorkStore {
         self.items(Some(kind)).into_iter().next()
     }
 
-    pub(crate) fn released_note(&self, key: &str) -> Option<Item> {
-        self.revisions(Kind::Note, hash(key)).into_iter().next()
+    /// The newest revision of an item.
+    pub fn current(&self, kind: Kind, id: u64) -> Option<Item> {
+        self.revisions(kind, id).into_iter().next()
+    }
+
+    /// What has become of a revision in another tab or another entry of the browser's history.
+    pub fn successor(&self, seen: Version) -> Option<Item> {
+        let current = self.current(seen.kind, seen.id)?;
+        (current.version != seen).then_some(current)
     }
 
     pub fn get(&self, version: Version) -> Option<Item> {
@@ -129,7 +146,7 @@ impl WorkStore {
     }
 
     pub fn has_unsaved_work(&self) -> bool {
-        !self.pending.borrow().is_empty()
+        !self.pending.borrow().is_empty() || self.earlier.has_unsaved()
     }
 
     /// Saves the next revision of `seen`, or else a new item.
@@ -201,6 +218,9 @@ impl WorkStore {
 
     /// Repeats the saves that have failed.
     pub(crate) fn retry(&self) {
+        if !self.is_read_only.get() {
+            self.earlier.move_to_archive();
+        }
         let mut pending = self.pending.take();
         pending.retain(|save| {
             let is_written = self.write(save);
@@ -214,25 +234,22 @@ impl WorkStore {
         let storage = self.host.storage();
         let key = save.item.version.key();
         let value = save.item.to_value();
-        let now_ms = self.host.unix_time_ms();
         // If storage is full, make room. Compressing the runs of released versions loses nothing.
         while !storage.write(Local, &key, &value) {
-            if !released::compress_one_run(storage) && !earlier::drop_one(storage, now_ms) {
+            if !released::compress_one_run(storage) {
                 return false;
             }
         }
         for version in &save.replaces {
-            if let Some(mut old) = self.take_stored(*version) {
+            if let Some(mut old) = self.get_stored(*version) {
                 // Answers may have come from another id.
                 old.version.id = save.item.version.id;
-                self.keep_earlier(&old, Replacement::between(&old, &save.item));
+                let replacement = Replacement::between(&old, &save.item);
+                if replacement == Replacement::LargeEdit || self.has_rested(&old) {
+                    self.keep_earlier(&old, replacement);
+                }
             }
-        }
-        // After an undo, an earlier version is the current one again.
-        for earlier in earlier::list(storage) {
-            if earlier.version == save.item.version {
-                earlier.remove(storage);
-            }
+            self.remove_stored(*version);
         }
         if save.item.is_listed() {
             self.has_saved_work.set(true);
@@ -247,78 +264,92 @@ impl WorkStore {
         }
     }
 
+    /// Whether an item is more than a moment in the user's typing.
+    fn has_rested(&self, item: &Item) -> bool {
+        let delay_ms = match item.version.kind {
+            Kind::Run => RUN_SAVE_DELAY_MS_MAX.into(),
+            _ => 0,
+        };
+        let age_ms = |saved_at_ms: u64| self.host.unix_time_ms().abs_diff(saved_at_ms);
+        item.saved_at_ms
+            .is_none_or(|saved_at_ms| age_ms(saved_at_ms) + delay_ms >= REST_MS_MIN)
+    }
+
     pub(crate) fn delete(&self, version: Version) {
         let mut versions = vec![version];
-        self.pending.borrow_mut().retain(|save| {
-            if save.item.version == version {
-                versions.extend(&save.replaces);
-            }
-            save.item.version != version
-        });
+        let is_deleted = |save: &mut PendingSave| save.item.version == version;
+        let unsaved = Vec::from_iter(self.pending.borrow_mut().extract_if(.., is_deleted));
+        versions.extend(unsaved.iter().flat_map(|save| &save.replaces));
         for version in versions {
-            if let Some(old) = self.take_stored(version) {
-                self.keep_earlier(&old, Replacement::Deletion);
-            }
+            self.retire(version, Replacement::Deletion);
+        }
+        for save in unsaved {
+            self.keep_earlier(&save.item, Replacement::Deletion);
         }
         // The pending saves may now take the room of what was deleted.
         self.retry();
     }
 
-    /// The earlier versions of all items, newest first.
-    pub fn earlier_versions(&self) -> Vec<(EarlierVersion, Item)> {
-        let storage = self.host.storage();
-        let read = |earlier: EarlierVersion| Some((earlier, earlier.read(storage)?));
-        earlier::list(storage)
-            .into_iter()
-            .filter_map(read)
-            .collect()
+    /// Leaves each item only its newest revision. The others, which come from concurrent edits or a
+    /// backup, become earlier versions. Answers are left to their guide, which merges them.
+    pub(crate) fn resolve_conflicts(&self) {
+        let mut seen = BTreeSet::new();
+        for item in self.items(None) {
+            let version = item.version;
+            if item.is_listed() && version.kind != Kind::Answers && !seen.insert(version.item()) {
+                self.retire(version, Replacement::Edit);
+            }
+        }
     }
 
-    /// Makes an earlier version current work again. Unless its item has been deleted, it becomes a
-    /// new item, so that both stay. `None` if it has been dropped meanwhile.
-    pub(crate) fn restore(&self, earlier: EarlierVersion) -> Option<Item> {
-        let storage = self.host.storage();
-        let mut item = earlier.read(storage)?;
+    /// Makes an earlier version the current one, which in turn becomes an earlier version.
+    pub(crate) fn restore(&self, mut item: Item) -> Option<Item> {
         let Version { kind, id, .. } = item.version;
-        let version = if self.revisions(kind, id).is_empty() {
-            self.save_as(id, item, &[])
-        } else {
-            // Its address and its assignment lead to the current version.
+        let revisions = self.revisions(kind, id);
+        let version = if kind == Kind::Answers && !revisions.is_empty() {
+            // Their guide would merge the two again, so they become an item of their own.
             item.alias = 0;
             if item.assignment().is_some() {
                 item.guide.clear();
             }
             self.save(item, None)
+        } else {
+            let version = self.save_as(id, item, &[]);
+            self.resolve_conflicts();
+            version
         };
-        if self.is_saved(version) {
-            earlier.remove(storage);
-        }
         self.get(version)
     }
 
-    pub(crate) fn erase_earlier(&self, version: Version) {
-        let storage = self.host.storage();
-        for earlier in earlier::list(storage) {
-            if earlier.belongs_to(version) {
-                earlier.remove(storage);
-            }
+    /// Turns a stored revision into an earlier version.
+    fn retire(&self, version: Version, replacement: Replacement) {
+        if let Some(old) = self.get_stored(version) {
+            self.keep_earlier(&old, replacement);
         }
+        self.remove_stored(version);
     }
 
     /// What the start screen does not list only grows, such as the progress in a guide.
     fn keep_earlier(&self, item: &Item, replacement: Replacement) {
         if item.is_listed() {
-            let now_ms = self.host.unix_time_ms();
-            earlier::keep(self.host.storage(), item, replacement, now_ms);
+            self.earlier.add(item, replacement);
         }
     }
 
-    /// Removes a revision from storage, and returns it if it was there.
-    fn take_stored(&self, version: Version) -> Option<Item> {
+    fn get_stored(&self, version: Version) -> Option<Item> {
         let storage = self.host.storage();
-        let released = released::take(storage, version);
-        let value = storage.take(Local, &version.key());
-        value.as_deref().and_then(Item::parse).or(released)
+        match storage.read(Local, &version.key()) {
+            Some(value) => Item::parse(&value),
+            None => released::items(storage, Some(version.kind))
+                .into_iter()
+                .find(|item| item.version == version),
+        }
+    }
+
+    fn remove_stored(&self, version: Version) {
+        let storage = self.host.storage();
+        released::remove(storage, version);
+        storage.remove(Local, &version.key());
     }
 }
 

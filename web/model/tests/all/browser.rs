@@ -15,7 +15,9 @@ use lightcone_model::page::platform::{
     Callback, CanvasId, DeckFile, DecodedFiles, FigureFile, Guard, HistoryEntryId, Listener,
     Platform, PngImage, Region, StoppedLoad, Worker,
 };
-use lightcone_model::persistence::storage::{Storage, StorageArea, StorageHost};
+use lightcone_model::persistence::storage::{
+    Archive, ArchiveEntry, Reply, Storage, StorageArea, StorageHost,
+};
 use lightcone_model::session::Session;
 use percent_encoding::percent_decode_str;
 use std::cell::{Cell, RefCell};
@@ -27,6 +29,11 @@ pub(crate) const SITE: &str = "https://example.org/lightcone/";
 /// Each look at the clock takes this long, so that time-sliced work yields as it does in a real
 /// browser.
 const CLOCK_READ_MS: f64 = 0.5;
+
+thread_local! {
+    /// Unlike a tab's clock, it is shared by a test's tabs. It starts after the fixtures were made.
+    static UNIX_TIME_MS: Cell<u64> = const { Cell::new(2_000_000_000_000) };
+}
 
 /// The properties of the device, and the user's preferences.
 #[derive(Clone)]
@@ -41,6 +48,7 @@ pub(crate) struct Device {
     pub has_open_menu: bool,
     pub has_clipboard: bool,
     pub has_workers: bool,
+    pub has_archive: bool,
     /// The size of all keys and values that an area of storage accepts.
     pub storage_bytes_max: usize,
 }
@@ -57,6 +65,7 @@ impl Device {
         has_open_menu: false,
         has_clipboard: true,
         has_workers: true,
+        has_archive: true,
         storage_bytes_max: 5_000_000,
     };
     pub(crate) const PHONE: Device = Device {
@@ -124,6 +133,12 @@ pub(crate) struct Browser {
     pub network: Network,
     local_storage: StoredValues,
     session_storage: StoredValues,
+    archive: StoredValues,
+    /// What the archive has been asked to do. It answers in the next frame.
+    archive_requests: RefCell<VecDeque<Reply<()>>>,
+    /// The number of changes to local storage by all tabs, and how many this tab knows of.
+    change_count: Rc<Cell<u32>>,
+    known_change_count: Cell<u32>,
     history: RefCell<Vec<HistoryEntry>>,
     history_index: Cell<usize>,
     was_reloaded: Cell<bool>,
@@ -149,6 +164,9 @@ impl Browser {
             device: self.device.clone(),
             site_files: self.site_files.clone(),
             local_storage: Rc::clone(&self.local_storage),
+            archive: Rc::clone(&self.archive),
+            change_count: Rc::clone(&self.change_count),
+            known_change_count: Cell::new(self.change_count.get()),
             ..Browser::default()
         }
     }
@@ -175,6 +193,7 @@ impl Browser {
         self.messages.take();
         self.timers.take();
         self.jobs.take();
+        self.archive_requests.take();
     }
 
     pub(crate) fn pick_file(&self, name: &str, bytes: &[u8]) -> FileId {
@@ -191,6 +210,11 @@ impl Browser {
     pub(crate) fn advance(&self, ms: f64) {
         let now_ms = self.clock_ms.get() + ms;
         self.clock_ms.set(now_ms);
+        UNIX_TIME_MS.set(UNIX_TIME_MS.get() + ms as u64);
+        self.answer_archive_requests();
+        if self.known_change_count.replace(self.change_count.get()) != self.change_count.get() {
+            self.send(Message::WorkChanged);
+        }
         for timer in self
             .timers
             .borrow_mut()
@@ -212,6 +236,50 @@ impl Browser {
         } else if self.is_frame_requested.take() {
             self.send(Message::Frame(now_ms));
         }
+    }
+
+    pub(crate) fn answer_archive_requests(&self) {
+        // An answer may lead to another request.
+        let next = || self.archive_requests.borrow_mut().pop_front();
+        while let Some(request) = next() {
+            request(());
+        }
+    }
+
+    fn ask_archive<T: 'static>(
+        &self,
+        request: impl FnOnce(&mut BTreeMap<String, String>) -> T + 'static,
+        on_done: impl FnOnce(Option<T>) + 'static,
+    ) {
+        let archive = self
+            .device
+            .borrow()
+            .has_archive
+            .then(|| Rc::clone(&self.archive));
+        self.archive_requests
+            .borrow_mut()
+            .push_back(Box::new(move |()| {
+                let answer = archive.map(|archive| request(&mut archive.borrow_mut()));
+                on_done(answer);
+            }));
+    }
+
+    /// A browser tells only the other tabs.
+    fn count_change(&self, area: StorageArea) {
+        if area == StorageArea::Local {
+            for count in [&*self.change_count, &self.known_change_count] {
+                count.set(count.get() + 1);
+            }
+        }
+    }
+
+    /// As Chromium does if a reload of `address` has begun before the page wrote another.
+    pub(crate) fn forget_entry(&self, address: String) {
+        self.with_entry(|entry| *entry = HistoryEntry { address, id: None });
+    }
+
+    pub(crate) fn can_go_back(&self) -> bool {
+        self.history_index.get() > 0
     }
 
     fn with_entry<T>(&self, access: impl FnOnce(&mut HistoryEntry) -> T) -> T {
@@ -265,12 +333,41 @@ impl Storage for Browser {
             self.area(area)
                 .borrow_mut()
                 .insert(key.into(), value.into());
+            self.count_change(area);
         }
         fits
     }
 
     fn remove(&self, area: StorageArea, key: &str) {
-        self.area(area).borrow_mut().remove(key);
+        if self.area(area).borrow_mut().remove(key).is_some() {
+            self.count_change(area);
+        }
+    }
+}
+
+impl Archive for Browser {
+    fn keys(&self, on_done: Reply<Option<Vec<String>>>) {
+        self.ask_archive(|all| all.keys().cloned().collect(), on_done);
+    }
+
+    fn read(&self, key: Option<String>, on_done: Reply<Option<Vec<ArchiveEntry>>>) {
+        let is_wanted =
+            move |(other, _): &ArchiveEntry| key.as_ref().is_none_or(|key| key == other);
+        self.ask_archive(
+            |all| all.clone().into_iter().filter(is_wanted).collect(),
+            on_done,
+        );
+    }
+
+    fn write(&self, entries: Vec<ArchiveEntry>, on_done: Reply<bool>) {
+        self.ask_archive(|all| all.extend(entries), |done| on_done(done.is_some()));
+    }
+
+    fn remove(&self, keys: Vec<String>, on_done: Reply<bool>) {
+        self.ask_archive(
+            move |all| all.retain(|key, _| !keys.contains(key)),
+            |done| on_done(done.is_some()),
+        );
     }
 }
 
@@ -279,10 +376,12 @@ impl StorageHost for Browser {
         self
     }
 
+    fn archive(&self) -> &dyn Archive {
+        self
+    }
+
     fn unix_time_ms(&self) -> u64 {
-        // Unlike `clock_ms`, it is shared by a test's tabs.
-        thread_local!(static TIME_MS: Cell<u64> = const { Cell::new(0) });
-        TIME_MS.replace(TIME_MS.get() + 1)
+        UNIX_TIME_MS.replace(UNIX_TIME_MS.get() + 1)
     }
 }
 
@@ -357,6 +456,14 @@ impl Platform for Browser {
 
     fn push_history_entry(&self) {
         self.push_address(self.address());
+    }
+
+    fn set_history_entry_id(&self, id: HistoryEntryId) {
+        self.with_entry(|entry| entry.id = Some(id));
+    }
+
+    fn go_back(&self) {
+        self.move_in_history(-1);
     }
 
     fn history_entry_id(&self) -> Option<HistoryEntryId> {

@@ -1,7 +1,7 @@
 //! No edit, deletion or other course overwrites the user's work.
 
 use crate::browser::Browser;
-use crate::helpers::{assert_contains, saved};
+use crate::helpers::{assert_contains, earlier_versions, saved};
 use crate::reports::editor;
 use crate::saved_work::{assignment, solve, solved};
 use crate::tab::Tab;
@@ -11,6 +11,7 @@ use lightcone_model::features::program::ProgramCommand;
 use lightcone_model::features::script::ScriptCommand;
 use lightcone_model::features::start::WorkCommand;
 use lightcone_model::page::command::Command;
+use lightcone_model::persistence::storage::{Storage, StorageArea};
 use lightcone_model::persistence::work::{EarlierVersion, Item, Kind, Replacement};
 use lightcone_model::session::LiveCommand;
 use lightcone_script::experiment::Edit;
@@ -21,7 +22,7 @@ const FIRST: &str = "A: a, b send m1, c send m2, d recv m4\nB: e, f recv m2, g s
 /// The newest earlier version with this text.
 #[track_caller]
 fn earlier_with(tab: &Tab, text: &str) -> EarlierVersion {
-    let mut all = tab.page.work.earlier_versions().into_iter();
+    let mut all = earlier_versions(tab).into_iter();
     all.find(|(_, item)| item.body().contains(text))
         .expect(text)
         .0
@@ -43,12 +44,12 @@ fn a_script_that_was_pasted_over_or_emptied_outlasts_much_typing() {
             type_script(&mut tab, &format!("{replacement}\n# {}", "x".repeat(count)));
         }
         tab.close_and_open("");
-        assert_eq!(tab.page.work.earlier_versions().len(), 16);
         let first = earlier_with(&tab, "j send m4");
         assert_eq!(first.replacement, Replacement::LargeEdit);
         tab.run(WorkCommand::OpenEarlier(first).into());
         assert_eq!(tab.session().script_text(), FIRST);
-        assert_eq!(saved(&tab.browser, Kind::Run).len(), 2);
+        assert_eq!(saved(&tab.browser, Kind::Run).len(), 1);
+        earlier_with(&tab, &"x".repeat(39));
     }
 }
 
@@ -59,19 +60,19 @@ fn an_experiment_and_a_sheet_keep_what_their_menus_replace() {
     tab.paste(text);
     let mine = format!("{text}# Mine\n");
     tab.run(ExperimentCommand::Type(mine.clone()).into());
+    tab.wait_ms(2_000.0);
     tab.run(ExperimentCommand::Edit(Edit::Measure("send".into())).into());
     tab.run(WorkCommand::OpenEarlier(earlier_with(&tab, "measure messages")).into());
     assert_eq!(tab.page.experiment.text, mine);
 
     let sheet = |week| Item::document(Kind::Sheet, &format!(r#"{{"title":"Week {week}"}}"#));
     let third = tab.page.work.save(sheet(3), None);
+    tab.wait_ms(2_000.0);
     tab.page.work.save(sheet(4), Some(third));
     tab.run(WorkCommand::OpenEarlier(earlier_with(&tab, "Week 3")).into());
     let sheets = saved(&tab.browser, Kind::Sheet);
-    assert_eq!(
-        Vec::from_iter(sheets.iter().map(Item::name)),
-        ["Week 3", "Week 4"]
-    );
+    assert_eq!(Vec::from_iter(sheets.iter().map(Item::name)), ["Week 3"]);
+    assert_eq!(earlier_with(&tab, "Week 4").name, "Week 4");
 }
 
 fn course(browser: &Browser, site: &'static str, files: &[(&str, &str)]) -> Browser {
@@ -129,7 +130,10 @@ fn every_deleted_item_can_be_restored_until_it_is_erased() {
     tab.run(WorkCommand::EraseEarlier(earlier_with(&tab, "One").version).into());
     tab.run(WorkCommand::OpenEarlier(earlier_with(&tab, "Two")).into());
     assert_eq!(tab.session().title(), "Two");
-    assert_eq!(tab.page.work.earlier_versions(), []);
+    let names = earlier_versions(&tab)
+        .into_iter()
+        .map(|(version, _)| version.name);
+    assert_eq!(Vec::from_iter(names), ["Two"]);
 }
 
 #[test]
@@ -137,6 +141,7 @@ fn a_removed_section_comes_back_with_its_caption() {
     let mut tab = Tab::at_end("vector-clocks", "textbook");
     tab.run(Command::AddRunToReport);
     editor(&tab).apply(ReportEdit::Caption("In my words".into()));
+    tab.wait_ms(2_000.0);
     editor(&tab).apply(ReportEdit::Remove(0));
     earlier_with(&tab, "In my words");
     editor(&tab).apply(ReportEdit::UndoRemove);
@@ -196,20 +201,83 @@ fn a_link_is_work_only_once_it_is_changed() {
 }
 
 #[test]
-fn earlier_versions_give_way_to_current_work() {
-    let tab = Tab::open("");
-    tab.browser.device.borrow_mut().storage_bytes_max = 3_000;
-    let work = &tab.page.work;
-    let item = |number: usize| Item::new(Kind::Experiment, "Mine", &number.to_string());
-    let mut seen = None;
-    for number in 0..30 {
-        seen = Some(work.save(item(number), seen));
+fn two_hundred_items_keep_sixteen_versions_each() {
+    let mut tab = Tab::open("");
+    // Room for the current items, but not for their versions.
+    tab.browser.device.borrow_mut().storage_bytes_max = 200_000;
+    let mut seen = vec![None; 200];
+    for version in 0..17 {
+        for (number, seen) in seen.iter_mut().enumerate() {
+            let item = Item::new(Kind::Experiment, "Mine", &format!("{number} {version}"));
+            *seen = Some(tab.page.work.save(item, *seen));
+        }
+        tab.next_frame(2_000.0);
     }
-    assert!(work.earlier_versions().len() > 4);
-    let mut count = 0;
-    while !work.has_unsaved_work() {
-        count += 1;
-        work.save(item(100 + count), None);
+    tab.close_and_open("");
+    assert_eq!(saved(&tab.browser, Kind::Experiment).len(), 200);
+    assert_eq!(tab.page.earlier_versions.len(), 200 * 16);
+}
+
+#[test]
+fn full_storage_costs_no_version_and_is_reported_until_it_has_room() {
+    let mut tab = Tab::open("");
+    tab.paste("title Week 1\nP1 send P2 tea");
+    tab.wait_ms(2_000.0);
+    type_script(&mut tab, "title Week 2\nP2 send P1 north");
+    tab.browser.device.borrow_mut().storage_bytes_max = 0;
+    for text in [
+        "title Week 2\nP2 send P1 e",
+        "title Week 2\nP2 send P1 east",
+    ] {
+        type_script(&mut tab, text);
+        assert_contains(tab.notice(), "your work is not saved");
     }
-    assert_eq!(work.earlier_versions(), []);
+    assert_eq!(earlier_with(&tab, "tea").name, "Week 1");
+}
+
+#[test]
+fn versions_wait_in_local_storage_until_the_archive_takes_them() {
+    let mut tab = Tab::open("");
+    tab.browser.device.borrow_mut().has_archive = false;
+    tab.paste("title Week 1\nP1 local");
+    tab.wait_ms(2_000.0);
+    type_script(&mut tab, "title Week 2\nP1 local");
+    let is_waiting = |tab: &Tab| {
+        let keys = Storage::keys(&*tab.browser, StorageArea::Local);
+        keys.iter().any(|key| key.ends_with("Week 1"))
+    };
+    for has_archive in [false, true] {
+        tab.browser.device.borrow_mut().has_archive = has_archive;
+        tab.close_and_open("");
+        assert_eq!(is_waiting(&tab), !has_archive);
+        assert_eq!(earlier_with(&tab, "Week 1").name, "Week 1");
+    }
+}
+
+#[test]
+fn a_backup_has_earlier_versions_and_deleted_items() {
+    let mut tab = Tab::open("");
+    tab.paste("title Gone\nP3 local");
+    tab.paste("title Sheet 1\nP1 send P2 tea");
+    tab.wait_ms(2_000.0);
+    type_script(&mut tab, "title Sheet 2\nP3 send P2 north");
+    tab.run(Command::StartScreen);
+    tab.run(WorkCommand::Delete(saved(&tab.browser, Kind::Run)[1].version).into());
+    tab.run(WorkCommand::SaveBackup.into());
+    let (name, file) = tab.take_download();
+
+    let mut other = Tab::open("");
+    other.open_file(&name, &file);
+    assert_eq!(earlier_versions(&other), earlier_versions(&tab));
+    for title in ["Gone", "Sheet 1"] {
+        other.run(WorkCommand::OpenEarlier(earlier_with(&other, title)).into());
+        assert_eq!(other.session().title(), title);
+    }
+    // The file's revision is now the older one.
+    other.open_file(&name, &file);
+    let runs = saved(&other.browser, Kind::Run);
+    assert_eq!(
+        Vec::from_iter(runs.iter().map(Item::name)),
+        ["Sheet 1", "Gone"]
+    );
 }

@@ -8,7 +8,7 @@ use lightcone_diagram::scene::Point;
 use lightcone_export::table::TextTable;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::run_link;
-use lightcone_model::persistence::work::{Item, Kind, WorkStore};
+use lightcone_model::persistence::work::{EarlierVersion, Item, Kind, WorkStore};
 use lightcone_model::session::PlayerCommand;
 use serde_json::{Value, json};
 use std::rc::Rc;
@@ -167,4 +167,22 @@ pub(crate) fn saved(browser: &Browser, kind: Kind) -> Vec<Item> {
 /// The start screen's link to a run.
 pub(crate) fn link_to(run: &Item) -> String {
     format!("#{}", run_link(run))
+}
+
+/// The earlier versions of all items, newest first.
+pub(crate) fn earlier_versions(tab: &Tab) -> Vec<(EarlierVersion, Item)> {
+    let earlier = &tab.page.work.earlier;
+    let read = |version: EarlierVersion| {
+        let item = reply_to(tab, |on_done| earlier.read(&version, on_done));
+        (version, item.expect("a listed version can be read"))
+    };
+    let versions = reply_to(tab, |on_done| earlier.list(on_done));
+    versions.into_iter().map(read).collect()
+}
+
+fn reply_to<T: 'static>(tab: &Tab, request: impl FnOnce(Box<dyn FnOnce(T)>)) -> T {
+    let (sender, receiver) = std::sync::mpsc::channel();
+    request(Box::new(move |reply| sender.send(reply).unwrap()));
+    tab.browser.answer_archive_requests();
+    receiver.try_recv().unwrap()
 }

@@ -69,7 +69,7 @@ fn a_short_problem_outlasts_a_paste_and_much_typing_with_mistakes() {
             tab.wait_ms(1_600.0);
         }
     }
-    let earlier = tab.page.work.earlier_versions();
+    let earlier = crate::helpers::earlier_versions(&tab);
     let mut bodies = earlier.iter().map(|(_, item)| item.body());
     assert!(bodies.any(|body| body.contains("P3 local done") && !body.contains("client")));
 }

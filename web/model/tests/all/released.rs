@@ -1,6 +1,7 @@
 //! Opens the links, files and stored work that users have from the releases. See the fixtures'
 //! READMEs.
 
+mod drafts_and_pictures;
 mod versions_and_layouts;
 mod work_and_words;
 
@@ -715,7 +716,7 @@ fn a_report_keeps_its_runs_and_its_experiment() {
     let browser = restarted_browser(name);
     let mut tab = Tab::open_in(browser, "#lab=vector-clocks&scenario=textbook");
     tab.run(Command::AddRunToReport);
-    let editor = crate::reports::editor(&tab);
+    let mut editor = crate::reports::editor(&tab);
     let draft = &editor.draft;
     let headings = Vec::from_iter(draft.sections.iter().map(|section| section.heading()));
     assert_eq!(json!(headings), expected(name)["headings"]);

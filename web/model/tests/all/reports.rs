@@ -116,11 +116,18 @@ fn two_texts_for_one_heading_both_stay() {
     add_run(&mut tab, "Clock");
     add_run(&mut tab.new_tab("#lab=vector-clocks"), "Time");
     editor(&tab).apply(ReportEdit::Heading("Clocks".into()));
-    assert!(editor(&tab).warning.unwrap().contains("Both versions"));
+    assert!(editor(&tab).warning.unwrap().contains("Earlier versions"));
     tab.close_and_open("");
     let mut found = Vec::new();
-    for report in saved(&tab.browser, Kind::Report) {
-        tab.run(WorkCommand::Open(report.version).into());
+    let [report] = &saved(&tab.browser, Kind::Report)[..] else {
+        panic!("a report has one card");
+    };
+    let earlier = tab.page.earlier_versions[0].clone();
+    for command in [
+        WorkCommand::Open(report.version),
+        WorkCommand::OpenEarlier(earlier),
+    ] {
+        tab.run(command.into());
         found.extend(headings(&tab));
     }
     assert_eq!(found, ["Clocks", "Time"]);

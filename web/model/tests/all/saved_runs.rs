@@ -39,10 +39,11 @@ fn a_changed_run_has_one_entry_with_all_its_branches() {
 }
 
 #[test]
-fn all_runs_are_kept_also_after_undo() {
+fn all_runs_are_kept_also_after_back() {
     let mut tab = Tab::open("");
     (0..10).for_each(|n| tab.paste(&format!("title {n}\nP1 local")));
-    tab.click_notice_button("Undo");
+    tab.click_notice_button("Back");
+    assert_eq!(tab.session().title(), "8");
     assert_eq!(
         listed(&mut tab)
             .into_iter()
@@ -89,7 +90,7 @@ fn two_visits_that_return_to_main_keep_both_branches() {
 }
 
 #[test]
-fn two_tabs_that_edit_one_run_keep_both_versions_but_looking_adds_none() {
+fn two_tabs_that_edit_one_run_share_one_item_and_looking_adds_none() {
     let mut first = own_run();
     let link = link_to(&listed(&mut first)[0]);
     let mut second = first.new_tab(&link);
@@ -98,7 +99,12 @@ fn two_tabs_that_edit_one_run_keep_both_versions_but_looking_adds_none() {
     second.press("r");
     assert_eq!(listed(&mut second), edited);
     crash(&mut second, "P2");
-    assert_eq!(listed(&mut second)[1..], edited);
+    assert_eq!(listed(&mut second).len(), 1);
+    let script = second.session().script_text();
+    assert!(
+        script.contains("crash P1") && script.contains("crash P2"),
+        "{script}"
+    );
 }
 
 #[test]

@@ -1,21 +1,19 @@
 //! Work survives other tabs, closing and failed writes.
 
 use crate::helpers::{assert_contains, link_to, saved};
-use crate::reports::editor;
 use crate::tab::Tab;
-use lightcone_core::base::random::Rng;
 use lightcone_guides::link_packing::link_with_content;
-use lightcone_model::features::documents::report::ReportEdit;
 use lightcone_model::features::experiment::ExperimentCommand;
 use lightcone_model::features::guide::{GuideCommand, GuidePlayer};
 use lightcone_model::features::script::{self, ScriptCommand};
 use lightcone_model::features::start::WorkCommand;
 use lightcone_model::page::command::Command;
-use lightcone_model::persistence::work::{Item, Kind};
+use lightcone_model::persistence::work::Kind;
 use std::cell::Ref;
 
-const EXPERIMENT: &str = "lab total-order\nvary processes 2 3\nmeasure messages\nP1 multicast a\n";
-const TASKS: usize = 4;
+pub(crate) const EXPERIMENT: &str =
+    "lab total-order\nvary processes 2 3\nmeasure messages\nP1 multicast a\n";
+pub(crate) const TASKS: usize = 4;
 
 /// Each task is solved by sending a message to P2.
 pub(crate) fn assignment() -> String {
@@ -28,7 +26,7 @@ pub(crate) fn assignment() -> String {
     text
 }
 
-fn assignment_link() -> String {
+pub(crate) fn assignment_link() -> String {
     link_with_content("", &assignment()).unwrap()
 }
 
@@ -50,7 +48,7 @@ pub(crate) fn solve(tab: &mut Tab, task: usize) {
     assert!(solved(tab).contains(&task));
 }
 
-fn set_storage_full(tab: &Tab, is_full: bool) {
+pub(crate) fn set_storage_full(tab: &Tab, is_full: bool) {
     tab.browser.device.borrow_mut().storage_bytes_max = if is_full { 0 } else { usize::MAX };
 }
 
@@ -138,7 +136,7 @@ fn a_backup_adds_what_is_missing_and_names_damage() {
     let mut other = Tab::open("");
     other.open_file(&name, file.replacen("\\neN", "\\nxx", 1));
     assert_contains(other.notice(), "1 damaged item, starting at number 1");
-    for notice in ["Restored 1 item", "already has everything"] {
+    for notice in ["Restored 1 item", "already has every item"] {
         other.open_file(&name, &file);
         assert_contains(other.notice(), notice);
     }
@@ -168,144 +166,4 @@ fn five_hundred_paxos_runs_with_a_branch_fit() {
         tab.page.work.save(run.clone(), None);
     }
     assert_eq!(saved(&tab.browser, Kind::Run).len(), 501);
-}
-
-/// Opens an item from the start screen, or else starts one.
-fn open(tab: &mut Tab, kind: Kind, item: Option<&Item>) {
-    tab.close_and_open("");
-    match (item, kind) {
-        (Some(item), _) => tab.run(WorkCommand::Open(item.version).into()),
-        (None, Kind::Answers) => tab.follow_link(&assignment_link()),
-        (None, Kind::Experiment) => tab.paste(EXPERIMENT),
-        (None, Kind::Report) => tab.run(Command::AddRunToReport),
-        (None, _) => tab.paste("P1 local"),
-    }
-}
-
-fn shown_text(tab: &Tab, kind: Kind) -> String {
-    match kind {
-        Kind::Answers => format!("{:?}", solved(tab)),
-        Kind::Experiment => tab.page.experiment.text.clone(),
-        Kind::Report => editor(tab).draft.sections[0].input.caption.clone(),
-        _ => script_text(tab),
-    }
-}
-
-/// Adds to what the tab shows, and returns the addition.
-fn edit(tab: &mut Tab, kind: Kind, turn: usize) -> String {
-    // Without its #, the line is a mistake.
-    let sign = if turn % 7 == 6 { "" } else { "# " };
-    // Removing so many words is a large edit, whose earlier version is not thinned out.
-    let words = String::from_iter(('a'..='z').map(|letter| format!(" {letter}{turn}")));
-    let line = format!("\n{sign}turn{turn}x{words}");
-    let text = shown_text(tab, kind) + &line;
-    match kind {
-        Kind::Answers => {
-            solve(tab, turn % TASKS);
-            return (turn % TASKS).to_string();
-        }
-        Kind::Experiment => tab.run(ExperimentCommand::Type(text).into()),
-        Kind::Report => editor(tab).apply(ReportEdit::Caption(text)),
-        _ => {
-            // On the way, the line is half typed, and the one above it may be wrong.
-            for missing in [line.len() - 2, line.len() / 2] {
-                tab.run(ScriptCommand::Edit(text[..text.len() - missing].into()).into());
-                tab.wait_ms(400.0);
-            }
-            tab.run(ScriptCommand::Edit(text).into());
-        }
-    }
-    line
-}
-
-/// Replaces all that the tab shows. Answers have no such edit.
-fn replace(tab: &mut Tab, kind: Kind) {
-    match kind {
-        Kind::Answers => {}
-        Kind::Experiment => tab.run(ExperimentCommand::Type(EXPERIMENT.into()).into()),
-        Kind::Report => editor(tab).apply(ReportEdit::Caption(String::new())),
-        _ => tab.run(ScriptCommand::Edit("P2 local".into()).into()),
-    }
-    tab.wait_ms(500.0);
-}
-
-/// Deletes an item on the start screen, and may bring any earlier version back.
-fn delete_and_restore(visitor: &mut Tab, kind: Kind, rng: &mut Rng) {
-    visitor.close_and_open("");
-    if let Some(item) = saved(&visitor.browser, kind).pop() {
-        visitor.run(WorkCommand::Delete(item.version).into());
-    }
-    let earlier = visitor.page.work.earlier_versions();
-    let index = rng.range(0, 2 * earlier.len() as u64) as usize;
-    if let Some((version, _)) = earlier.get(index) {
-        visitor.run(WorkCommand::OpenEarlier(*version).into());
-    }
-}
-
-#[test]
-#[ignore = "long: cargo xtask test runs it"]
-fn whatever_was_shown_as_saved_can_be_opened_afterwards() {
-    let kinds = [Kind::Run, Kind::Experiment, Kind::Report, Kind::Answers];
-    let mut checked = 0;
-    for (seed, kind) in (0..40).zip(kinds.into_iter().cycle()) {
-        let destroys = seed >= 24;
-        let mut rng = Rng::new(seed);
-        let mut visitor = Tab::open("");
-        let mut tabs = Vec::from_iter((0..rng.range(2, 3)).map(|_| visitor.new_tab("")));
-        tabs.iter_mut().for_each(|tab| open(tab, kind, None));
-        let mut promised = Vec::new();
-        for turn in 0..30 {
-            let index = rng.range(0, tabs.len() as u64 - 1) as usize;
-            let tab = &mut tabs[index];
-            let is_full = rng.range(0, 3) == 0;
-            // Earlier versions give way in full storage, so those runs replace and delete nothing.
-            let is_full = is_full && !destroys;
-            set_storage_full(tab, is_full);
-            match rng.range(0, 9) {
-                0 if destroys => replace(tab, kind),
-                1 if destroys => delete_and_restore(&mut visitor, kind, &mut rng),
-                _ => {}
-            }
-            let addition = edit(tab, kind, turn);
-            let next = rng.range(0, 4);
-            if next < 3 {
-                tab.wait_ms(500.0);
-            }
-            // Someone who leaves at once sees no warning, and relies on working storage.
-            if !is_full || (next < 3 && !tab.page.work.has_unsaved_work()) {
-                promised.push(addition);
-            }
-            if next == 2 || next == 3 {
-                open(tab, kind, saved(&visitor.browser, kind).first());
-            } else if next == 4 {
-                tab.reload_at_once();
-                if kind == Kind::Report {
-                    tab.run(Command::AddRunToReport);
-                } else if kind == Kind::Run {
-                    tab.run(ScriptCommand::Show { open: true }.into());
-                }
-            }
-        }
-
-        let mut found = String::new();
-        for item in saved(&visitor.browser, kind) {
-            open(&mut visitor, kind, Some(&item));
-            found += &shown_text(&visitor, kind);
-        }
-        for (version, _) in visitor.page.work.earlier_versions() {
-            if version.version.kind == kind && !promised.iter().all(|one| found.contains(one)) {
-                visitor.close_and_open("");
-                visitor.run(WorkCommand::OpenEarlier(version).into());
-                found += &shown_text(&visitor, kind);
-            }
-        }
-        for addition in &promised {
-            assert!(
-                found.contains(addition),
-                "seed {seed} lost {addition:?}: {found}"
-            );
-        }
-        checked += promised.len();
-    }
-    assert!(checked > 800, "{checked}");
 }

@@ -21,7 +21,7 @@ fn search_hits(tab: &Tab) -> usize {
 }
 
 #[test]
-fn undo_and_redo_cover_actions_edits_switches_settings_seeds_branches_and_scenarios() {
+fn undo_and_redo_cover_actions_edits_switches_settings_seeds_branches_and_a_reset() {
     let mut tab = textbook();
     tab.press("Home");
     let spec = tab.session().lab().spec();
@@ -36,7 +36,7 @@ fn undo_and_redo_cover_actions_edits_switches_settings_seeds_branches_and_scenar
         Command::Branch(BranchCommand::ForkAtCursor),
         Command::Branch(BranchCommand::Rename(2, "mine".into())),
         Command::Branch(BranchCommand::Delete(0)),
-        Command::OpenBuiltin(spec, "partition"),
+        Command::Reset,
     ] {
         tab.run(command.clone());
         assert_ne!(states.last(), Some(&state(&tab)), "{command:?}");
@@ -85,20 +85,20 @@ fn a_cut_is_removed_with_its_run() {
     choose_scenario(&mut tab, "raft-lock", "intro");
     tab.press("c");
     assert!(tab.session().view.cut.is_some());
-    tab.press("Control+z");
+    tab.back();
     assert_eq!(tab.scenario()["lab"], "vector-clocks");
     assert!(tab.session().view.cut.is_none());
 }
 
 #[test]
-fn undo_restores_the_search_results() {
+fn back_restores_the_search_results() {
     let mut tab = textbook();
     tab.press("/");
     assert!(tab.page.screen.is_search_open);
     tab.run(Command::View(ViewCommand::Search("kind:send".into())));
     assert_eq!(search_hits(&tab), 4);
     choose_scenario(&mut tab, "total-order", "intro");
-    tab.press("Control+z");
+    tab.back();
     assert_eq!(search_hits(&tab), 4);
 }
 

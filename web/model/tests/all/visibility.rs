@@ -18,11 +18,11 @@ fn locate(tab: &Tab, record: &Value) -> (f32, f32) {
 }
 
 #[test]
-fn undo_after_opening_a_memory_trace_uncovers_the_diagram() {
+fn back_after_opening_a_memory_trace_uncovers_the_diagram() {
     let mut tab = textbook();
     tab.open_file("mine.trace", "0 r 10\n1 w 10\n0 r 20\n");
     assert!(tab.page.is_diagram_covered());
-    tab.press("Control+z");
+    tab.back();
     assert_eq!(tab.scenario()["lab"], "vector-clocks");
     assert!(!tab.page.is_diagram_covered());
 }

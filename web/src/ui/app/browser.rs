@@ -1,7 +1,7 @@
 //! The model's [`Platform`] in a real browser.
 
 use crate::platform::{
-    self, FrameScheduler, NonBlockingGuard, ResizeWatcher, WebStorage, WorkerHandle,
+    self, FrameScheduler, IndexedDb, NonBlockingGuard, ResizeWatcher, WebStorage, WorkerHandle,
 };
 use crate::ui::controls::scroll_into_view::PendingScrolls;
 use crate::ui::presentation::{self, TextFit};
@@ -20,7 +20,7 @@ use lightcone_model::page::platform::{
     Callback, CanvasId, DeckFile, DecodedFiles, FigureFile, Guard, HistoryEntryId, Listener,
     Platform, PngImage, Region, StoppedLoad, Worker,
 };
-use lightcone_model::persistence::storage::{Storage, StorageHost};
+use lightcone_model::persistence::storage::{Archive, Storage, StorageHost};
 use lightcone_model::session::Session;
 use lightcone_scenario::Labs;
 use lightcone_split::split_point;
@@ -146,6 +146,10 @@ impl StorageHost for Browser {
         &WebStorage
     }
 
+    fn archive(&self) -> &dyn Archive {
+        &IndexedDb
+    }
+
     fn unix_time_ms(&self) -> u64 {
         js_sys::Date::now() as u64
     }
@@ -199,6 +203,14 @@ impl Platform for Browser {
 
     fn navigate_to_fragment(&self, fragment: &str) {
         let _ = platform::window().location().set_hash(fragment);
+    }
+
+    fn set_history_entry_id(&self, id: HistoryEntryId) {
+        platform::set_history_entry_id(id);
+    }
+
+    fn go_back(&self) {
+        platform::go_back();
     }
 
     fn push_history_entry(&self) {

@@ -7,13 +7,14 @@ use crate::ui::open_files::install_paste_listener;
 use crate::ui::screen::hide_cut_lines_after_scrolling;
 use gloo_timers::callback::Interval;
 use lightcone_model::features::export::printable_figure_html;
-use lightcone_model::features::program::{ProgramCommand, keep_typed_text};
+use lightcone_model::features::program::ProgramCommand;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::{KeyPress, Message, Page};
 use lightcone_trace::RecordId;
+use std::pin::pin;
 use std::rc::Rc;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, Event, HtmlTextAreaElement, KeyboardEvent};
+use std::task::{Context, Waker};
+use web_sys::{Element, Event, KeyboardEvent};
 use yew::html::Scope;
 
 /// A hidden tab gets no frames, so a timer drives its playback.
@@ -56,6 +57,9 @@ pub(super) fn install(app: &App, link: &Scope<App>) {
     });
     platform::add_window_listener("visibilitychange", move |_: Event| on_visibility());
 
+    let on_storage = sender(|| Message::WorkChanged);
+    platform::add_window_listener("storage", move |_: Event| on_storage());
+
     if app.page.mode.is_embedded() {
         platform::watch_scrolling_away(sender(|| Message::Resized));
     }
@@ -79,40 +83,28 @@ pub(super) fn install(app: &App, link: &Scope<App>) {
     );
 }
 
-/// Saves the run at once when the page is left, and asks first if storage has refused some work.
-/// Yew may postpone a message with a timer, which a closing tab never fires.
+/// Saves all work at once when the page is left, and asks first if storage has refused some.
 fn install_leave_listeners(link: &Scope<App>) {
     let asking = link.clone();
     platform::add_window_listener("beforeunload", move |e: Event| {
-        if let Some(app) = asking.get_component() {
-            save_at_once(&app.page);
-            if app.page.work.has_unsaved_work() {
-                e.prevent_default();
-            }
+        leave_now(&asking);
+        let app = asking.get_component();
+        if app.is_some_and(|app| app.page.work.has_unsaved_work()) {
+            e.prevent_default();
         }
     });
     let link = link.clone();
-    platform::add_window_listener("pagehide", move |_: Event| {
-        if let Some(app) = link.get_component() {
-            save_at_once(&app.page);
-        }
-        link.send_message(Message::Leaving);
-    });
+    platform::add_window_listener("pagehide", move |_: Event| leave_now(&link));
 }
 
-/// Takes the texts from the editors, because the messages of their last keystrokes may be waiting.
-fn save_at_once(page: &Page) {
-    page.save_open_run(typed_script());
-    if let Some(text) = platform::typed_program() {
-        keep_typed_text(page, text);
-    }
-}
-
-/// The Script panel's text, while the user is typing there.
-fn typed_script() -> Option<String> {
-    let focused = platform::document().active_element();
-    let editor = focused.filter(|element| element.matches(".script-text > textarea") == Ok(true));
-    Some(editor?.unchecked_into::<HtmlTextAreaElement>().value())
+/// A busy Yew leaves further messages to a timer, which a closing tab never fires. The last
+/// keystrokes may be among them.
+fn leave_now(link: &Scope<App>) {
+    // The first poll does all the work. The future would then only wait for that timer.
+    let flush = || _ = pin!(yew::scheduler::flush()).poll(&mut Context::from_waker(Waker::noop()));
+    flush();
+    link.send_message(Message::Leaving);
+    flush();
 }
 
 /// Listens for keys that no element has handled.

@@ -1,6 +1,6 @@
 //! The tree of branches.
 
-use crate::ui::controls::{ControlProps, TextInput, UndoButtons, send};
+use crate::ui::controls::{ControlProps, FieldEdit, TextField, UndoButtons, send};
 use lightcone_base::format::{format_ms, pluralize};
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::page::command::Command;
@@ -50,8 +50,8 @@ fn render_branch_row(
         .as_ref()
         .is_some_and(|c| c.branch == id);
     let command = |command: BranchCommand| send(on_command, command);
-    let rename =
-        on_command.reform(move |name: String| Command::Branch(BranchCommand::Rename(id, name)));
+    let rename = on_command
+        .reform(move |edit: FieldEdit| edit.command(|name| BranchCommand::Rename(id, name)));
 
     let is_only_branch = s.document.tree().branches().len() == 1;
     let name = &branch.name;
@@ -86,11 +86,11 @@ fn render_branch_row(
             >
                 <i />
             </button>
-            <TextInput
+            <TextField
                 class="name"
                 maxlength={NAME_CHARS_MAX.to_string()}
                 value={name.clone()}
-                on_commit={rename}
+                on_edit={rename}
                 name={format!("Name of {name}")}
                 title="Rename this branch"
             />

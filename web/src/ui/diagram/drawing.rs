@@ -191,9 +191,10 @@ pub(super) fn DrawingSurface(props: &Props) -> Html {
                 {onwheel}
             />
             <svg class="overlay" aria-hidden="true">{ preview }</svg>
-            if let Some(label) = (*label).clone() {
+            if let Some(label) = &*label {
                 <MessageLabelField
-                    {label}
+                    key={format!("{:?}", label.send_point)}
+                    label={label.clone()}
                     on_command={&props.on_command}
                     on_close={move |()| close.set(None)}
                 />

@@ -1,7 +1,7 @@
 //! The search field and its hits.
 
 use crate::platform;
-use crate::ui::controls::{event_value, send};
+use crate::ui::controls::{TextField, send};
 use crate::ui::glossary::GlossaryContext;
 use lightcone_model::Model;
 use lightcone_model::page::command::Command;
@@ -103,30 +103,28 @@ pub(crate) fn SearchBox(props: &SearchBoxProps) -> Html {
             platform::focus_selector("#search");
         }
     });
-    let oninput = props.on_search.reform(|e: InputEvent| event_value(&e));
     let on_next = props.on_next.clone();
     let on_command = props.on_command.clone();
     let onkeydown = move |e: KeyboardEvent| {
+        // Enter must still press the buttons.
+        let is_in_field = e.target_dyn_into::<web_sys::HtmlInputElement>().is_some();
         match e.key().as_str() {
-            "Enter" => on_next.emit(!e.shift_key()),
+            "Enter" if is_in_field => on_next.emit(!e.shift_key()),
             "Escape" => on_command.emit(CLOSE),
             _ => return,
         }
         e.prevent_default();
     };
     html! {
-        <div class="search" role="search">
-            <input
+        <div class="search" role="search" {onkeydown}>
+            <TextField
                 id="search"
-                type="text"
+                name="Search events"
                 value={props.text.clone()}
                 placeholder="Search"
-                autocomplete="off"
-                spellcheck="false"
-                aria-label="Search events"
                 title={props.hint}
-                {oninput}
-                {onkeydown}
+                is_transient=true
+                on_input={&props.on_search}
             />
             <button
                 class="quiet"

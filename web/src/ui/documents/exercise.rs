@@ -1,7 +1,7 @@
 //! The exercise dialog, which asks questions and marks the answers.
 
 use crate::ui::controls::{
-    checkbox, choice_row, edit_state, event_value, is_checked, manual_link, send, use_modal,
+    TextField, checkbox, choice_row, edit_state, is_checked, manual_link, send, use_modal,
 };
 use crate::ui::export::paint_preview;
 use lightcone_diagram::theme::Theme;
@@ -23,6 +23,7 @@ const EDITIONS: [(Edition, &str); 2] = [
 pub(crate) struct Props {
     pub model: Model,
     pub exercise_id: ExerciseId,
+    pub answers: Rc<Vec<String>>,
     /// An exercise opened by a link cannot be changed.
     pub opened_from_link: bool,
     pub theme: Theme,
@@ -94,8 +95,8 @@ fn render_options(props: &Props) -> Html {
     });
     let on_number = {
         let on_select = on_select.clone();
-        Callback::from(move |e: InputEvent| {
-            if let Ok(seed) = event_value(&e).parse() {
+        Callback::from(move |text: String| {
+            if let Ok(seed) = text.parse() {
                 on_select.emit(ExerciseId { seed, ..current });
             }
         })
@@ -115,12 +116,12 @@ fn render_options(props: &Props) -> Html {
             <div class="row">
                 <span>{ "Sheet" }</span>
                 <div class="ticks">
-                    <input
-                        type="number"
+                    <TextField
+                        name="Sheet"
+                        input_type="number"
                         min="0"
-                        aria-label="Sheet"
                         value={current.seed.to_string()}
-                        oninput={on_number}
+                        on_input={on_number}
                     />
                     { checkbox("Use the current run", current.uses_open_run, on_run_choice) }
                 </div>
@@ -165,12 +166,13 @@ fn ExerciseDiagram(props: &ExerciseDiagramProps) -> Html {
 #[derive(Properties, PartialEq)]
 struct QuestionFormProps {
     exercise: Rc<Exercise>,
+    answers: Rc<Vec<String>>,
+    on_command: Callback<Command>,
 }
 
-/// The user's answers, and whether they were marked or the solutions shown.
+/// Whether the answers were marked, or the solutions shown.
 #[derive(Clone, Default, PartialEq)]
 struct AnswerState {
-    answers: Vec<String>,
     is_marked: bool,
     solutions_shown: bool,
 }
@@ -178,15 +180,13 @@ struct AnswerState {
 #[component]
 fn QuestionForm(props: &QuestionFormProps) -> Html {
     let exercise = &props.exercise;
-    let state = use_state(|| AnswerState {
-        answers: vec![String::new(); exercise.questions.len()],
-        ..AnswerState::default()
-    });
+    let state = use_state(AnswerState::default);
 
     let answer = |i: usize| {
-        edit_state(&state, move |state, text| {
-            state.answers[i] = text;
-            state.is_marked = false;
+        let unmark = edit_state(&state, |state, ()| state.is_marked = false);
+        props.on_command.reform(move |text| {
+            unmark.emit(());
+            ExerciseCommand::Answer(i, text).into()
         })
     };
     let submit = edit_state(&state, |state, e: SubmitEvent| {
@@ -202,11 +202,12 @@ fn QuestionForm(props: &QuestionFormProps) -> Html {
     let correct_count = exercise
         .questions
         .iter()
-        .zip(&state.answers)
+        .zip(props.answers.iter())
         .filter(|pair| is_right(*pair))
         .count();
     let item = |(i, question): (usize, &Question)| {
-        render_question(exercise, question, &state.answers[i], &state, answer(i))
+        let text = props.answers.get(i).map_or("", String::as_str);
+        render_question(exercise, question, text, &state, answer(i))
     };
 
     html! {
@@ -261,16 +262,14 @@ fn render_answer_field(
     text: &str,
     on_answer: Callback<String>,
 ) -> Html {
-    let oninput = on_answer.reform(|e: InputEvent| event_value(&e));
     let input = html! {
         <label>
             <span>{ exercise.prompt(question) }</span>
-            <input
-                type="text"
-                autocomplete="off"
+            <TextField
+                name={exercise.prompt(question)}
                 placeholder={exercise.hint()}
                 value={text.to_string()}
-                {oninput}
+                on_input={&on_answer}
             />
         </label>
     };
@@ -311,7 +310,12 @@ fn render_exercise(props: &Props, generated: &Rc<Exercise>) -> Html {
                     <p>{ generated.task() }</p>
                     <ExerciseDiagram exercise={generated} theme={props.theme} />
                 </div>
-                <QuestionForm key={exercise.to_link_value()} exercise={generated} />
+                <QuestionForm
+                    key={exercise.to_link_value()}
+                    exercise={generated}
+                    answers={&props.answers}
+                    on_command={&props.on_command}
+                />
             </div>
             <div class="group wrap does">
                 { button("Print sheet", ExerciseCommand::Print(exercise)) }

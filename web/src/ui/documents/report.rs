@@ -18,6 +18,7 @@ use lightcone_model::Model;
 use lightcone_model::features::documents::report::{ReportEdit, ReportEditor, Section};
 use lightcone_model::page::command::Command;
 use lightcone_model::page::platform::FigureFile;
+use lightcone_model::persistence::work::Version;
 use lightcone_model::session::Session;
 use lightcone_trace::RecordId;
 use std::cell::RefCell;
@@ -59,6 +60,8 @@ pub(crate) struct ReportDialog {
     /// The events that the user has chosen in the lists.
     picked: [Option<RecordId>; 2],
     preview: Html,
+    /// The revision that the preview shows, or is about to.
+    previewed: Option<Version>,
     /// Whether the next preview scrolls to the selected section, and the last request to do so.
     shows_selected_next: bool,
     scroll_request: (u32, f32),
@@ -68,9 +71,10 @@ pub(crate) struct ReportDialog {
 
 impl ReportDialog {
     fn write(&mut self, ctx: &Context<Self>, output: Output) -> Result<(), String> {
-        let report = ctx.props().editor.borrow().document()?;
+        let report = ctx.props().editor.borrow_mut().document()?;
         match output {
             Output::Preview => {
+                self.previewed = ctx.props().editor.borrow().version();
                 let (pages, starts) = report.lay_out();
                 self.preview = render_preview(&pages, Theme::Light);
                 if std::mem::take(&mut self.shows_selected_next)
@@ -106,6 +110,7 @@ impl Component for ReportDialog {
         ReportDialog {
             picked: [None; 2],
             preview: Html::default(),
+            previewed: None,
             shows_selected_next: true,
             scroll_request: (0, 0.0),
             preview_timer: None,
@@ -120,6 +125,7 @@ impl Component for ReportDialog {
                 let selected = editor.selected;
                 let is_choice = matches!(edit, ReportEdit::Select(_));
                 editor.apply(edit);
+                self.previewed = editor.version();
                 if is_choice || editor.selected != selected {
                     self.shows_selected_next = true;
                     self.picked = [None; 2];
@@ -132,6 +138,14 @@ impl Component for ReportDialog {
             Msg::PickEvent(side, event) => self.picked[side] = Some(event),
             Msg::Write(output) => self.error = self.write(ctx, output).err(),
             Msg::Failed(error) => self.error = Some(error),
+        }
+        true
+    }
+
+    fn changed(&mut self, ctx: &Context<Self>, _old: &ReportProps) -> bool {
+        // Another tab has changed the report.
+        if self.previewed != ctx.props().editor.borrow().version() {
+            ctx.link().send_message(Msg::Write(Output::Preview));
         }
         true
     }

@@ -256,6 +256,18 @@ impl Component for SheetDialog {
         true
     }
 
+    /// Continues with what another tab has made of the sheet.
+    fn changed(&mut self, ctx: &Context<Self>, _old: &Props) -> bool {
+        let Props { work, version, .. } = ctx.props();
+        if let Some(item) = version.get().and_then(|seen| work.successor(seen))
+            && let Ok(spec) = SheetSpec::parse(&item.body())
+        {
+            version.set(Some(item.version));
+            self.error = self.set_spec(ctx, spec, false).err();
+        }
+        true
+    }
+
     fn view(&self, ctx: &Context<Self>) -> Html {
         let on_message = ctx.link().callback(|msg: Msg| msg);
         let saving = if self.is_saving {

@@ -2,7 +2,7 @@
 
 use super::result::SearchResult;
 use crate::ui::challenge::ChallengeCards;
-use crate::ui::controls::{event_value, select_option, send};
+use crate::ui::controls::{TextField, event_value, select_option, send};
 use lightcone_base::format::{identifier_to_words, with_thousands};
 use lightcone_engine::explore::{Condition, Fault, describe_search_scope};
 use lightcone_model::Model;
@@ -170,9 +170,6 @@ fn render_rule_options(
             command,
         )
     };
-    // Update on every key, or a render during playback would reset the field.
-    let on_condition =
-        on_command.reform(|e: InputEvent| ExploreCommand::SetCondition(event_value(&e)));
     let current = e.condition.clone();
     let spec = s.lab().spec();
     let on_preset = on_command.reform(move |e: Event| {
@@ -196,12 +193,12 @@ fn render_rule_options(
                 <div class="own">
                     <label>
                         <span>{ "Or a condition" }</span>
-                        <input
-                            type="text"
+                        <TextField
+                            name="Or a condition"
                             value={e.condition.clone()}
                             {disabled}
-                            oninput={on_condition}
-                            spellcheck="false"
+                            is_transient=true
+                            on_input={on_command.reform(ExploreCommand::SetCondition)}
                             title="Combine preset conditions and rule names using “and”, “or”, \
                                    “not” and parentheses. After “and”, you can add “within 300 \
                                    ms”."

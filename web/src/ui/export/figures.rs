@@ -3,9 +3,9 @@
 use super::options::OptionsHandle;
 use super::preview::{Preview, Sheet};
 use super::rows::{SIZES, format_row, format_size, scale_row, size_row, theme_row};
-use super::words::{EditablePreview, phrase_list};
+use super::words::{EditablePreview, PhraseList};
 use crate::ui::controls::{
-    TextInput, checkbox, choice_row, is_checked, labelled_row, segmented_buttons, select_option,
+    TextField, checkbox, choice_row, is_checked, labelled_row, segmented_buttons, select_option,
     select_row, selected_index, send, set_state,
 };
 use lightcone_diagram::FigurePreset;
@@ -90,7 +90,7 @@ pub(super) fn ViewExport(
     let figure = lay_out_view(&model.get(), &options, &choice);
     let more = html! {
         if let Ok((_, phrases)) = &figure {
-            <div class="more-options">{ phrase_list(model, phrases, on_command) }</div>
+            <div class="more-options"><PhraseList model={model.clone()} phrases={phrases.to_vec()} {on_command} /></div>
         }
     };
     let preview = figure.map(|(scene, phrases)| {
@@ -275,7 +275,7 @@ fn step_range_field(
     on_change: &OptionsHandle,
 ) -> Html {
     let value = <[u32; 2]>::from(options.steps)[index].to_string();
-    let on_commit = on_change.edit(move |next, text: String| {
+    let on_input = on_change.edit(move |next, text: String| {
         let mut steps = <[u32; 2]>::from(next.steps);
         steps[index] = text.trim().parse().unwrap_or(steps[index]);
         next.steps = steps.into();
@@ -283,7 +283,7 @@ fn step_range_field(
     html! {
         <label class="row">
             <span>{ name }</span>
-            <TextInput {name} inputmode="numeric" {value} {on_commit} />
+            <TextField {name} inputmode="numeric" {value} is_transient=true {on_input} />
         </label>
     }
 }

@@ -3,9 +3,9 @@
 use super::options::OptionsHandle;
 use super::preview::Preview;
 use super::rows::{list_row, scale_row, theme_row};
-use super::words::phrase_list;
+use super::words::PhraseList;
 use crate::platform;
-use crate::ui::controls::{TextInput, checkbox, choice_row, is_checked, labelled_row, send};
+use crate::ui::controls::{TextField, checkbox, choice_row, is_checked, labelled_row, send};
 use lightcone_base::json::millis_text;
 use lightcone_diagram::Orientation;
 use lightcone_export::ExportFormat;
@@ -83,7 +83,7 @@ pub(super) fn MoreOptions(props: &Props) -> Html {
             { range_rows(&s, options, on_change) }
             { data_row(&s, on_command) }
             if let Some(preview) = &props.preview {
-                { phrase_list(model, &preview.phrases, on_command) }
+                <PhraseList model={model.clone()} phrases={preview.phrases.clone()} {on_command} />
             }
         </details>
     }
@@ -212,7 +212,7 @@ fn time_field(
     set: fn(&mut ExportOptions, u64),
     on_change: &OptionsHandle,
 ) -> Html {
-    let on_commit = on_change.edit(move |next, text: String| {
+    let on_input = on_change.edit(move |next, text: String| {
         if let Ok(us) = parse_millis_as_us(&text) {
             set(next, us);
         }
@@ -220,7 +220,7 @@ fn time_field(
     html! {
         <label class="row with-unit">
             <span>{ name }</span>
-            <TextInput {name} inputmode="decimal" value={millis_text(us)} {on_commit} />
+            <TextField {name} inputmode="decimal" value={millis_text(us)} is_transient=true {on_input} />
             <span>{ "ms" }</span>
         </label>
     }

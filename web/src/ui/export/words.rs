@@ -2,16 +2,16 @@
 
 use super::preview::{Preview, Sheet};
 use super::rows::format_size;
-use crate::ui::controls::{event_value, pointer_position, send, set_state};
+use crate::ui::controls::{FieldEdit, TextField, pointer_position, send, set_state};
 use lightcone_base::format::capitalised;
 use lightcone_diagram::Phrase;
 use lightcone_diagram::scene::{Rect, Scene};
 use lightcone_model::Model;
 use lightcone_model::features::export::{ExportCommand, ExportOptions};
-use lightcone_model::page::command::Command;
+use lightcone_model::page::command::{Command, TypingStage};
 use lightcone_scenario::Replacements;
 use std::rc::Rc;
-use web_sys::{HtmlElement, HtmlTextAreaElement};
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
 /// How far a click may miss a text, in the scene's units.
@@ -35,14 +35,17 @@ pub(super) struct EditablePreviewProps {
 pub(super) fn EditablePreview(props: &EditablePreviewProps) -> Html {
     let preview = &props.preview;
     let is_enlarged = use_state(|| false);
-    // Both are originals, because a change lays the figure out anew.
-    let hovered = use_state_eq(|| None::<String>);
-    let edited = use_state_eq(|| None::<String>);
-    let find = |original: &Option<String>| {
-        let mut phrases = preview.phrases.iter();
-        phrases.find(|phrase| Some(&phrase.original) == original.as_ref())
+    let hovered = use_state_eq(|| None::<Phrase>);
+    let edited = use_state_eq(|| None::<Phrase>);
+    // A change lays the figure out anew.
+    let find = |earlier: &Option<Phrase>| {
+        let original = &earlier.as_ref()?.original;
+        preview
+            .phrases
+            .iter()
+            .find(|phrase| phrase.original == *original)
     };
-    let point_at = |state: &UseStateHandle<Option<String>>| {
+    let point_at = |state: &UseStateHandle<Option<Phrase>>| {
         let preview = Rc::clone(preview);
         set_state(state, move |e: MouseEvent| phrase_at(&preview, &e))
     };
@@ -83,7 +86,8 @@ pub(super) fn EditablePreview(props: &EditablePreviewProps) -> Html {
                 if let Some(warning) = &preview.warning {
                     <p class="wrong" role="status">{ warning }</p>
                 }
-                if let Some(phrase) = find(&edited) {
+                // The field stays, even if its new words no longer fit into the figure.
+                if let Some(phrase) = find(&edited).or(edited.as_ref()) {
                     <div class="phrase-editor">
                         <PhraseField
                             key={phrase.original.clone()}
@@ -93,7 +97,7 @@ pub(super) fn EditablePreview(props: &EditablePreviewProps) -> Html {
                             on_command={&props.on_command}
                         />
                         <p>
-                            { "Enter keeps your words with this run. An empty field brings back the original." }
+                            { "Your words stay with this run. An empty field brings back the original." }
                         </p>
                     </div>
                 }
@@ -102,8 +106,8 @@ pub(super) fn EditablePreview(props: &EditablePreviewProps) -> Html {
     }
 }
 
-/// The original of the phrase under the pointer.
-fn phrase_at(preview: &Preview, e: &MouseEvent) -> Option<String> {
+/// The phrase under the pointer.
+fn phrase_at(preview: &Preview, e: &MouseEvent) -> Option<Phrase> {
     let scale = preview.scene.width / e.target_dyn_into::<HtmlElement>()?.client_width() as f32;
     let (x, y) = pointer_position(e);
     let within = |reach: f32| {
@@ -111,8 +115,7 @@ fn phrase_at(preview: &Preview, e: &MouseEvent) -> Option<String> {
         let mut phrases = preview.phrases.iter();
         phrases.find(|phrase| phrase.areas.iter().any(is_hit))
     };
-    let phrase = within(0.0).or_else(|| within(REACH))?;
-    Some(phrase.original.clone())
+    within(0.0).or_else(|| within(REACH)).cloned()
 }
 
 fn outline(scene: &Scene, area: &Rect) -> Html {
@@ -132,71 +135,52 @@ struct PhraseFieldProps {
     /// Given if the field was opened for one change. It then takes the focus.
     #[prop_or_default]
     pub on_done: Option<Callback<()>>,
+    #[prop_or_default]
+    pub on_enter: Callback<FocusEvent>,
     pub on_command: Callback<Command>,
 }
 
-/// Stores its text when the user presses Enter or leaves it. A refused text stays in the field.
+/// A refused text stays in the field, with the reason.
 #[component]
 fn PhraseField(props: &PhraseFieldProps) -> Html {
     let phrase = &props.phrase;
-    let field = use_node_ref();
-    let draft = use_state_eq(|| None::<String>);
     let problem = use_state_eq(|| None::<String>);
-    let takes_focus = props.on_done.is_some();
-    use_effect_with(field.clone(), move |field| {
-        if takes_focus && let Some(field) = field.cast::<HtmlTextAreaElement>() {
-            let _ = field.focus();
-            field.select();
-        }
-    });
-
-    let on_commit = {
+    // Each keystroke changes the words as they were before the first.
+    let before = use_mut_ref(Replacements::default);
+    let on_edit = {
         let model = props.model.clone();
         let phrase = phrase.clone();
         let on_command = props.on_command.clone();
-        let on_done = props.on_done.clone().unwrap_or_default();
-        let draft = draft.setter();
         let problem = problem.setter();
-        Callback::from(
-            move |text: String| match store(&model, &phrase, &text, &on_command) {
-                Ok(()) => {
-                    draft.set(None);
-                    problem.set(None);
-                    on_done.emit(());
-                }
-                Err(reason) => problem.set(Some(format!("{}.", capitalised(&reason)))),
-            },
-        )
-    };
-    let onkeydown = {
-        let on_commit = on_commit.clone();
-        let shown = phrase.shown.clone();
-        Callback::from(move |e: KeyboardEvent| {
-            let field: HtmlTextAreaElement = e.target_unchecked_into();
-            match e.key().as_str() {
-                // Enter also confirms a character of an input method.
-                "Enter" if !e.is_composing() => {}
-                "Escape" if takes_focus => field.set_value(&shown),
-                _ => return,
+        Callback::from(move |edit: FieldEdit| {
+            if edit.stage == TypingStage::First {
+                before.replace(model.get().run().scenario().replacements());
             }
-            e.prevent_default();
-            e.stop_propagation();
-            on_commit.emit(field.value());
+            let reworded = match edit.stage {
+                TypingStage::Cancel => Ok(before.borrow().clone()),
+                _ => phrase.reworded(&before.borrow(), &edit.text),
+            };
+            problem.set(
+                reworded
+                    .as_ref()
+                    .err()
+                    .map(|reason| format!("{}.", capitalised(reason))),
+            );
+            let replacements = reworded.unwrap_or_else(|_| before.borrow().clone());
+            on_command.emit(edit.command(|_| ExportCommand::SetReplacements(replacements)));
         })
     };
-    let rows = phrase.shown.chars().count().div_ceil(LINE_CHARS);
     html! {
-        <label class="phrase">
+        <label class="phrase" onfocusin={&props.on_enter}>
             <span>{ &phrase.original }</span>
-            <textarea
-                ref={field}
-                dir="auto"
-                aria-label={phrase.original.clone()}
-                rows={rows.clamp(1, ROWS_MAX).to_string()}
-                value={(*draft).clone().unwrap_or_else(|| phrase.shown.clone())}
-                oninput={set_state(&draft, |e: InputEvent| Some(event_value(&e)))}
-                onblur={on_commit.reform(|e: FocusEvent| event_value(&e))}
-                {onkeydown}
+            <TextField
+                name={phrase.original.clone()}
+                value={phrase.shown.clone()}
+                rows={phrase.shown.chars().count().div_ceil(LINE_CHARS).clamp(1, ROWS_MAX)}
+                is_prose=true
+                is_invalid={problem.is_some()}
+                {on_edit}
+                on_done={props.on_done.clone()}
             />
             if let Some(problem) = &*problem {
                 <span class="wrong" role="alert">{ problem }</span>
@@ -205,35 +189,46 @@ fn PhraseField(props: &PhraseFieldProps) -> Html {
     }
 }
 
-fn store(
-    model: &Model,
-    phrase: &Phrase,
-    text: &str,
-    on_command: &Callback<Command>,
-) -> Result<(), String> {
-    if text == phrase.shown {
-        return Ok(());
-    }
-    let current = model.get().run().scenario().replacements();
-    let changed = phrase.reworded(&current, text)?;
-    if changed != current {
-        on_command.emit(ExportCommand::SetReplacements(changed).into());
-    }
-    Ok(())
+#[derive(Properties, PartialEq)]
+pub(super) struct PhraseListProps {
+    pub model: Model,
+    pub phrases: Vec<Phrase>,
+    pub on_command: Callback<Command>,
 }
 
 /// All words of the picture, which a keyboard cannot click.
-pub(super) fn phrase_list(
-    model: &Model,
-    phrases: &[Phrase],
-    on_command: &Callback<Command>,
+#[component]
+pub(super) fn PhraseList(
+    PhraseListProps {
+        model,
+        phrases,
+        on_command,
+    }: &PhraseListProps,
 ) -> Html {
-    let field = |phrase: &Phrase| {
+    // The field that was entered last stays, even if its new words no longer fit into the figure.
+    let entered = use_state(|| None::<(usize, Phrase)>);
+    let mut phrases = phrases.clone();
+    if let Some((index, mut phrase)) = (*entered).clone()
+        && phrases
+            .iter()
+            .all(|other| other.original != phrase.original)
+    {
+        phrase.shown = model
+            .get()
+            .run()
+            .scenario()
+            .replacements()
+            .apply(&phrase.original);
+        phrases.insert(index.min(phrases.len()), phrase);
+    }
+    let field = |(index, phrase): (usize, &Phrase)| {
+        let entry = Some((index, phrase.clone()));
         html! {
             <PhraseField
                 key={phrase.original.clone()}
                 model={model.clone()}
                 phrase={phrase.clone()}
+                on_enter={set_state(&entered, move |_| entry.clone())}
                 {on_command}
             />
         }
@@ -255,7 +250,7 @@ pub(super) fn phrase_list(
             <button disabled={!has_changes} onclick={send(on_command, restore)}>
                 { "Restore all words" }
             </button>
-            <div>{ for phrases.iter().map(field) }</div>
+            <div>{ for phrases.iter().enumerate().map(field) }</div>
         </details>
     }
 }

@@ -1,6 +1,6 @@
 //! The input for an operation's argument.
 
-use crate::ui::controls::{event_value, select_option};
+use crate::ui::controls::{TextField, event_value, select_option};
 use lightcone_spec::{Param, ParamType};
 use std::collections::BTreeMap;
 use yew::prelude::*;
@@ -73,15 +73,14 @@ fn text_field_with_suggestions(props: &Props) -> Html {
     let has_suggestions = props.suggestions.len() > 1;
     html! {
         <>
-            <input
-                type="text"
-                aria-label={p.label()}
+            <TextField
+                name={p.label()}
                 value={props.value.clone()}
                 title={p.says}
                 list={has_suggestions.then(|| id.clone())}
-                autocomplete="off"
                 placeholder={defaults_to_null.then_some("None")}
-                oninput={props.on_change.reform(|e: InputEvent| event_value(&e))}
+                is_transient=true
+                on_input={&props.on_change}
             />
             if has_suggestions {
                 <datalist {id}>

@@ -1,6 +1,6 @@
 //! The input for a setup field, chosen by the field's type.
 
-use crate::ui::controls::{TextInput, event_value, is_checked, select_option};
+use crate::ui::controls::{FieldEdit, TextField, event_value, is_checked, select_option};
 use lightcone_base::json::{JsonValue, millis_text, quote};
 
 use lightcone_model::session::compare_settings;
@@ -16,24 +16,27 @@ pub(crate) struct Props {
     #[prop_or_default]
     pub label: Option<&'static str>,
     /// Receives the new value as JSON.
-    pub on_change: Callback<String>,
+    pub on_change: Callback<FieldEdit>,
+    #[prop_or_default]
+    pub is_transient: bool,
 }
 
 #[component]
 pub(crate) fn SettingInput(props: &Props) -> Html {
     let p = props.param;
     let on_change = &props.on_change;
-    let text_input = |value: &str, on_commit: &Callback<String>| {
+    let is_transient = props.is_transient;
+    let text_input = |value: &str, on_edit: &Callback<FieldEdit>| {
         html! {
-            <TextInput name={p.label()} value={value.to_string()} {on_commit} />
+            <TextField name={p.label()} value={value.to_string()} {is_transient} {on_edit} />
         }
     };
-    let number_input = |[value, min, max]: [String; 3], on_commit: &Callback<String>| {
+    let number_input = |[value, min, max]: [String; 3], on_edit: &Callback<FieldEdit>| {
         html! {
-            <TextInput name={p.label()} input_type="number" {value} {min} {max} {on_commit} />
+            <TextField name={p.label()} input_type="number" {value} {min} {max} {is_transient} {on_edit} />
         }
     };
-    let on_text = on_change.reform(|text: String| quote(&text));
+    let on_text = on_change.reform(|edit: FieldEdit| edit.map(quote));
     let field = match (p.takes, &props.value) {
         (ParamType::Int { min, max }, &Value::Int(n)) => {
             number_input([n, min, max].map(|n| n.to_string()), on_change)
@@ -42,8 +45,12 @@ pub(crate) fn SettingInput(props: &Props) -> Html {
             number_input([us, min_us, max_us].map(millis_text), on_change)
         }
         (ParamType::MillisRange { min_us, max_us }, &Value::Range(low, high)) => {
-            let on_low = on_change.reform(move |low| format!("[{low},{}]", millis_text(high)));
-            let on_high = on_change.reform(move |high| format!("[{},{high}]", millis_text(low)));
+            let on_low = on_change.reform(move |edit: FieldEdit| {
+                edit.map(|low| format!("[{low},{}]", millis_text(high)))
+            });
+            let on_high = on_change.reform(move |edit: FieldEdit| {
+                edit.map(|high| format!("[{},{high}]", millis_text(low)))
+            });
             html! {
                 <span class="pair">
                     { number_input([low, min_us, max_us].map(millis_text), &on_low) }
@@ -52,13 +59,14 @@ pub(crate) fn SettingInput(props: &Props) -> Html {
             }
         }
         (ParamType::Bool, Value::Bool(checked)) => {
-            let onchange = on_change.reform(|e: Event| is_checked(&e).to_string());
+            let onchange =
+                on_change.reform(|e: Event| FieldEdit::whole(is_checked(&e).to_string()));
             html! {
                 <input type="checkbox" aria-label={p.label()} checked={*checked} {onchange} />
             }
         }
         (ParamType::Choice(options), Value::Text(word)) => {
-            let onchange = on_change.reform(|e: Event| quote(&event_value(&e)));
+            let onchange = on_change.reform(|e: Event| FieldEdit::whole(quote(&event_value(&e))));
             html! {
                 <select aria-label={p.label()} {onchange}>
                     { for options.iter().map(|w| {

@@ -1,7 +1,7 @@
 //! The settings form for one direction of a link.
 
 use crate::ui::controls::{
-    checkbox, edit_state, event_value, is_checked, select_option, select_row, send,
+    TextField, checkbox, edit_state, event_value, is_checked, select_option, select_row, send,
 };
 use lightcone_base::json::{JsonObject, JsonValue, millis_text, quote};
 use lightcone_diagram::svg::format_number;
@@ -183,17 +183,14 @@ impl LinkFormFields<'_> {
         placeholder: String,
         set: fn(&mut LinkFormValues, String),
     ) -> Html {
-        let oninput = edit_state(self.values, move |values, e: InputEvent| {
-            set(values, event_value(&e))
-        });
         html! {
-            <input
-                type="text"
+            <TextField
+                {name}
                 inputmode="decimal"
-                aria-label={name}
                 value={value.to_string()}
                 {placeholder}
-                {oninput}
+                is_transient=true
+                on_input={edit_state(self.values, set)}
             />
         }
     }

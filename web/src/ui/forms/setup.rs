@@ -1,7 +1,7 @@
 //! The lab's settings and the seed. Changing one starts the scenario again.
 
 use super::field::SettingInput;
-use crate::ui::controls::{ControlProps, TextInput, send};
+use crate::ui::controls::{ControlProps, FieldEdit, TextField, send};
 use crate::ui::screen::SectionProps;
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::page::command::Command;
@@ -14,10 +14,9 @@ pub(crate) fn SettingsSection(props: &SectionProps) -> Html {
     let setup = &s.run().scenario().setup;
     let field = |p: &'static lightcone_spec::Param| {
         let value = setup.fields.value(spec.setup, p.name);
-        let on_change = props
-            .frame
-            .on_command
-            .reform(move |value: String| Command::SetSetupField(p.name, value));
+        let on_change = props.frame.on_command.reform(move |edit: FieldEdit| {
+            edit.command(|json| Command::SetSetupField(p.name, json))
+        });
         html! {
             <SettingInput lab={s.lab().spec()} param={p} {value} {on_change} />
         }
@@ -43,9 +42,9 @@ pub(crate) fn SettingsSection(props: &SectionProps) -> Html {
 fn SeedInput(props: &ControlProps) -> Html {
     let s = props.model.get();
     let seed = s.run().scenario().seed;
-    let on_commit = props
+    let on_edit = props
         .on_command
-        .reform(|text: String| Command::Branch(BranchCommand::SetSeed(text)));
+        .reform(|edit: FieldEdit| edit.command(BranchCommand::SetSeed));
     // The seed is hashed, so adding 1 is as good as a random seed and easier to reproduce.
     let next_seed = send(
         &props.on_command,
@@ -58,7 +57,7 @@ fn SeedInput(props: &ControlProps) -> Html {
         >
             <span>{ "Seed" }</span>
             <span class="pair">
-                <TextInput name="Seed" inputmode="numeric" value={seed.to_string()} {on_commit} />
+                <TextField name="Seed" inputmode="numeric" value={seed.to_string()} {on_edit} />
                 <button
                     onclick={next_seed}
                     title="Rerun this scenario with different random choices"

@@ -1,7 +1,7 @@
 //! A guide's question, answer fields and feedback.
 
 use super::html_paragraph;
-use crate::ui::controls::{edit_state, event_value, send};
+use crate::ui::controls::{TextField, edit_state, send};
 use lightcone_guides::language::Answer;
 use lightcone_model::Model;
 use lightcone_model::features::guide::{
@@ -116,12 +116,12 @@ fn render_answer_fields(
     on_command: &Callback<GuideCommand>,
 ) -> Html {
     let field = |i: usize, name: &str, count: usize, is_number: bool| {
-        let oninput = edit_state(draft, move |values, e: InputEvent| {
+        let on_input = edit_state(draft, move |values, text| {
             values.resize(count, String::new());
-            values[i] = event_value(&e);
+            values[i] = text;
         });
         let value = values.get(i).cloned().unwrap_or_default();
-        answer_field(name, value, is_number, oninput)
+        answer_field(name, value, is_number, on_input)
     };
     match answer {
         Answer::Clock(names, _) => html! {
@@ -154,16 +154,16 @@ fn render_answer_fields(
     }
 }
 
-fn answer_field(name: &str, value: String, is_number: bool, oninput: Callback<InputEvent>) -> Html {
+fn answer_field(name: &str, value: String, is_number: bool, on_input: Callback<String>) -> Html {
     html! {
         <label>
             <span>{ name.to_string() }</span>
-            <input
-                type="text"
+            <TextField
+                name={name.to_string()}
                 inputmode={if is_number { "numeric" } else { "text" }}
-                autocomplete="off"
                 {value}
-                {oninput}
+                is_transient=true
+                {on_input}
             />
         </label>
     }

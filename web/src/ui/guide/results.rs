@@ -1,6 +1,6 @@
 //! What follows the last step: a guide's results, or the form for handing in an assignment.
 
-use crate::ui::controls::{event_value, send};
+use crate::ui::controls::{TextField, send};
 use lightcone_base::format::pluralize;
 use lightcone_guides::GuideTask;
 use lightcone_guides::submission::Submission;
@@ -86,14 +86,13 @@ pub(super) fn render_submission_form(
             <p>{ EVICTION_WARNING }</p>
             <label>
                 { "Your name" }
-                <input
-                    type="text"
+                <TextField
+                    name="Your name"
                     autocomplete="name"
                     maxlength="100"
                     value={answer.name.clone()}
-                    oninput={on_command.reform(|e: InputEvent| {
-                        GuideCommand::SetStudentName(event_value(&e))
-                    })}
+                    is_prose=true
+                    on_input={on_command.reform(GuideCommand::SetStudentName)}
                 />
             </label>
             <div class="group wrap">

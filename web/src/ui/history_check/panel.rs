@@ -2,14 +2,13 @@
 
 use super::verdict::{render_error, render_verdicts};
 use super::{render_diagram, render_selection};
-use crate::ui::controls::{Dropdown, close_dropdown, send};
+use crate::ui::controls::{Dropdown, TextField, close_dropdown, send};
 use crate::ui::screen::{fold, open_file_button};
 use lightcone_model::Model;
 use lightcone_model::features::export::ExportCommand;
 use lightcone_model::features::history_check::HistoryCommand;
 use lightcone_model::features::imported::ImportedFile;
 use lightcone_model::page::command::Command;
-use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -43,7 +42,7 @@ pub(crate) fn HistoryPanel(
             <div class="head">
                 <Dropdown class="quiet more" text="Your own history">
                     { open_file_button(on_command) }
-                    { paste_form(on_command) }
+                    { html! { <PasteForm {on_command} /> } }
                 </Dropdown>
                 if file.has_diagram() {
                     <button
@@ -92,24 +91,23 @@ fn key_handler(file: &ImportedFile, on_command: &Callback<Command>) -> Callback<
 }
 
 pub(crate) fn paste_item(on_command: &Callback<Command>) -> Html {
-    fold("Paste a history", paste_form(on_command))
+    fold("Paste a history", html! { <PasteForm {on_command} /> })
+}
+
+#[derive(Properties, PartialEq)]
+struct PasteFormProps {
+    on_command: Callback<Command>,
 }
 
 /// A field for pasting a history.
-fn paste_form(on_command: &Callback<Command>) -> Html {
-    let onclick = {
-        let on_command = on_command.clone();
-        Callback::from(move |e: MouseEvent| {
-            let button = e.target_dyn_into::<web_sys::Element>();
-            let field = button.and_then(|b| b.parent_element()?.query_selector("textarea").ok()?);
-            if let Some(field) =
-                field.and_then(|f| f.dyn_into::<web_sys::HtmlTextAreaElement>().ok())
-            {
-                close_dropdown(&e);
-                on_command.emit(HistoryCommand::Open("pasted".into(), field.value()).into());
-            }
-        })
-    };
+#[component]
+fn PasteForm(props: &PasteFormProps) -> Html {
+    let text = use_state(|| EXAMPLE_HISTORY.to_string());
+    let pasted = text.clone();
+    let onclick = props.on_command.reform(move |e: MouseEvent| {
+        close_dropdown(&e);
+        HistoryCommand::Open("pasted".into(), (*pasted).clone()).into()
+    });
     html! {
         <div class="paste">
             <p class="says">
@@ -118,11 +116,12 @@ fn paste_form(on_command: &Callback<Command>) -> Html {
                 <code>{ "lightcone run --history" }</code>
                 { ", with one line per call or return:" }
             </p>
-            <textarea
-                aria-label="History text"
-                rows="8"
-                spellcheck="false"
-                defaultvalue={EXAMPLE_HISTORY}
+            <TextField
+                name="History text"
+                rows=8
+                value={(*text).clone()}
+                is_transient=true
+                on_input={Callback::from(text.setter())}
             />
             <button class="primary" {onclick}>{ "Check history" }</button>
         </div>

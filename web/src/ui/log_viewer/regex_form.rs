@@ -1,6 +1,6 @@
 //! The regular expression form, with a live preview of the first lines.
 
-use crate::ui::controls::{event_value, send, table_head};
+use crate::ui::controls::{TextField, send, table_head};
 use crate::ui::imported::render_file_lines;
 use crate::ui::screen::tool_frame;
 use lightcone_base::format::pluralize;
@@ -32,8 +32,7 @@ pub(crate) fn render_regex_form(file: &ImportedFile, on_command: &Callback<Comma
             }
         };
     let field = |name: &str, value: &str, placeholder, set: fn(String) -> LogCommand| {
-        let oninput = on_command.reform(move |e: InputEvent| set(event_value(&e)));
-        regex_field(name, value, placeholder, oninput)
+        regex_field(name, value, placeholder, on_command.reform(set))
     };
 
     let content = html! {
@@ -90,19 +89,12 @@ fn regex_field(
     name: &str,
     value: &str,
     placeholder: Option<&'static str>,
-    oninput: Callback<InputEvent>,
+    on_input: Callback<String>,
 ) -> Html {
     html! {
         <label class="log-field">
             <span>{ name }</span>
-            <input
-                type="text"
-                value={value.to_string()}
-                spellcheck="false"
-                autocomplete="off"
-                {placeholder}
-                {oninput}
-            />
+            <TextField name={name.to_string()} value={value.to_string()} {placeholder} is_transient=true {on_input} />
         </label>
     }
 }

@@ -1,7 +1,7 @@
 //! An overview of a trace's misses by cause, with navigation.
 
 use crate::ui::controls::{
-    FittedDrawing, TextInput, event_value, input_number, is_checked, select_option,
+    FittedDrawing, TextField, event_value, input_number, is_checked, select_option,
 };
 use crate::ui::panels::hue_class;
 use lightcone_base::format::{pluralize, with_thousands};
@@ -145,13 +145,14 @@ fn render_navigation(
                 <span>
                     { "Access" }
                 </span>
-                <TextInput
+                <TextField
                     name="Access number"
                     input_type="number"
                     value={position.to_string()}
                     min="0"
                     max={total.to_string()}
-                    on_commit={on_number}
+                    is_transient=true
+                    on_input={on_number}
                 />
                 <span>{ format!("of {}", with_thousands(total as u64)) }</span>
             </div>

@@ -1,7 +1,8 @@
 //! Controls for a memory trace's source, cache shape and exports.
 
 use crate::ui::controls::{
-    Dropdown, TextInput, close_dropdown, event_value, is_checked, picked_files, select_option,
+    Dropdown, FieldEdit, TextField, close_dropdown, event_value, is_checked, picked_files,
+    select_option,
 };
 use lightcone_base::format::{pluralize, with_thousands};
 use lightcone_coherence::{
@@ -160,22 +161,25 @@ fn number_field(
     set: Callback<u64>,
 ) -> Html {
     let (min, max) = range.into_inner();
-    let on_commit = Callback::from(move |text: String| {
-        // The field reverts invalid input itself.
-        if let Ok(number) = text.trim().parse::<u64>() {
+    let on_edit = Callback::from(move |edit: FieldEdit| {
+        // Each value simulates the trace anew, so one that is out of range waits for its last digit.
+        if let Ok(number) = edit.text.trim().parse::<u64>()
+            && (min..=max).contains(&number) == edit.stage.is_unfinished()
+        {
             set.emit(number.clamp(min, max));
         }
     });
     html! {
         <label class={classes!("row", (!unit.is_empty()).then_some("with-unit"))}>
             <span>{ name }</span>
-            <TextInput
+            <TextField
                 {name}
                 input_type="number"
                 value={value.to_string()}
                 min={min.to_string()}
                 max={max.to_string()}
-                {on_commit}
+                is_transient=true
+                {on_edit}
             />
             if !unit.is_empty() {
                 <span>{ unit }</span>

@@ -92,7 +92,7 @@ pub(super) fn CodeEditor(props: &Props) -> Html {
         let editor = editor.clone();
         move || {
             if let Some(editor) = editor {
-                editor.close();
+                editor.destroy();
             }
         }
     });

@@ -2,7 +2,7 @@
 
 use super::thumbnail::Thumbnail;
 use crate::platform;
-use crate::ui::controls::{event_value, manual_link, send, set_state, use_modal};
+use crate::ui::controls::{TextField, manual_link, send, use_modal};
 use crate::ui::start::lab_picture;
 use lightcone_diagram::theme::Theme;
 use lightcone_labs::program::examples;
@@ -54,7 +54,6 @@ pub(crate) fn Gallery(props: &Props) -> Html {
         .iter()
         .flat_map(|(_, cards)| cards)
         .all(|(_, card)| card.is_hidden);
-    let oninput = set_state(&query, |e: InputEvent| event_value(&e));
     let close = props
         .on_command
         .reform(|()| Command::Program(ProgramCommand::Gallery { open: false }));
@@ -67,11 +66,13 @@ pub(crate) fn Gallery(props: &Props) -> Html {
         >
             <header>
                 <h2>{ "Gallery" }</h2>
-                <input
-                    type="search"
-                    aria-label="Search the gallery"
+                <TextField
+                    name="Search the gallery"
+                    input_type="search"
                     placeholder="Search by name, topic or author"
-                    {oninput}
+                    value={(*query).clone()}
+                    is_transient=true
+                    on_input={Callback::from(query.setter())}
                 />
                 { manual_link("gallery.html") }
                 // A phone's keyboard would cover the cards.

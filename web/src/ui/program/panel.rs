@@ -13,6 +13,7 @@ use lightcone_labs::program::help::{STUB_FILE, STUB_FILE_NAME};
 use lightcone_labs::program::{examples, guide, source_edit};
 use lightcone_model::Model;
 use lightcone_model::features::program::{ProgramCommand, RejectedEdit, TestRun};
+use lightcone_model::page::command::Command;
 use lightcone_model::session::Session;
 use lightcone_protocol::{Interruption, InterruptionKind};
 use lightcone_python_rpc::StopReason;
@@ -75,7 +76,7 @@ pub(crate) struct Props {
     pub model: Model,
     pub rejected: Option<Rc<RejectedEdit>>,
     pub tests: Option<Rc<TestRun>>,
-    pub on_command: Callback<ProgramCommand>,
+    pub on_command: Callback<Command>,
 }
 
 #[component]
@@ -84,9 +85,10 @@ pub(crate) fn ProgramPanel(
         model,
         rejected,
         tests,
-        on_command,
+        on_command: on_page_command,
     }: &Props,
 ) -> Html {
+    let on_command = &on_page_command.reform(Command::Program);
     let editor = use_state(|| None::<Editor>);
     let help = use_state(|| false);
     let changes = use_state(|| false);
@@ -139,7 +141,7 @@ pub(crate) fn ProgramPanel(
                 />
             }
             if let Some(json) = editable_processes {
-                <ProcessesForm key={json} {json} classes={program.classes} {on_command} />
+                <ProcessesForm {json} classes={program.classes} on_command={on_page_command} />
             }
             <CodeEditor
                 editor={editor.clone()}
@@ -166,7 +168,7 @@ pub(crate) fn ProgramPanel(
                     &session,
                     halt.as_ref(),
                     error.as_ref(),
-                    rejected.is_some(),
+                    rejected.as_deref().is_some_and(RejectedEdit::has_working_version),
                     &go_to,
                 ) }
                 if halt.as_ref().is_some_and(|halt| halt.can_start) {
@@ -282,7 +284,7 @@ fn render_status(
     session: &Session,
     halt: Option<&HaltReason>,
     error: Option<&ProgramError>,
-    is_rejected: bool,
+    shows_earlier_version: bool,
     go_to: &Callback<u32>,
 ) -> Html {
     html! {
@@ -296,7 +298,7 @@ fn render_status(
                     { format!("Error on line {}", error.line) }
                 </button>
                 <span class="sr">{ format!(": {}", error.message) }</span>
-                if is_rejected {
+                if shows_earlier_version {
                     { ". The diagram shows the last working version." }
                 }
             } else if let Some(violation) = session.run().violations().first() {

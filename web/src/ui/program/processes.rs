@@ -1,8 +1,9 @@
 //! Asks which classes of a program to run, under which names and with which arguments.
 
-use crate::ui::controls::{edit_state, event_value, select_option};
+use crate::ui::controls::{FieldEdit, TextField, event_value, select_option};
 use lightcone_base::json::{InputError, JsonObject, JsonValue, Payload, list};
 use lightcone_model::features::program::ProgramCommand;
+use lightcone_model::page::command::Command;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -10,7 +11,7 @@ pub(super) struct Props {
     /// `setup.processes`.
     pub json: &'static str,
     pub classes: &'static [(&'static str, &'static [&'static str])],
-    pub on_command: Callback<ProgramCommand>,
+    pub on_command: Callback<Command>,
 }
 
 #[derive(Clone, PartialEq)]
@@ -63,88 +64,99 @@ fn row_to_json(ProcessRow { name, class, args }: &ProcessRow) -> Result<String, 
         .end())
 }
 
+/// The rows as they are shown. They differ from the run's only while they are refused.
+#[derive(Clone)]
+struct Form {
+    rows: UseStateHandle<Vec<ProcessRow>>,
+    on_command: Callback<Command>,
+}
+
+impl Form {
+    /// An event handler that changes the rows, and runs them if they are valid.
+    fn edit(&self, change: impl Fn(&mut Vec<ProcessRow>, String) + 'static) -> Callback<FieldEdit> {
+        let form = self.clone();
+        Callback::from(move |edit: FieldEdit| {
+            let mut rows = (*form.rows).clone();
+            change(&mut rows, edit.text.clone());
+            let command = match rows_to_json(&rows) {
+                Ok(json) => edit.command(|_| ProgramCommand::SetProcesses(json)),
+                // The page still has to know that an edit has begun.
+                Err(_) => edit.command(|_| Command::DismissNotice),
+            };
+            form.on_command.emit(command);
+            form.rows.set(rows);
+        })
+    }
+
+    fn on_click(&self, change: impl Fn(&mut Vec<ProcessRow>) + 'static) -> Callback<MouseEvent> {
+        let on_edit = self.edit(move |rows, _| change(rows));
+        on_edit.reform(|_| FieldEdit::whole(String::new()))
+    }
+}
+
 #[component]
 pub(super) fn ProcessesForm(props: &Props) -> Html {
-    let rows = use_state(|| parse_rows(props.json).unwrap_or_default());
-    let add = edit_state(&rows, |rows, _| {
+    let form = Form {
+        rows: use_state(|| parse_rows(props.json).unwrap_or_default()),
+        on_command: props.on_command.clone(),
+    };
+    let set_rows = form.rows.setter();
+    use_effect_with(props.json, move |json| {
+        set_rows.set(parse_rows(json).unwrap_or_default())
+    });
+    let add = form.on_click(|rows| {
         rows.extend(rows.last().map(|last| ProcessRow {
             name: rows.len().to_string(),
             ..last.clone()
         }))
     });
-
-    let json = rows_to_json(&rows);
-    let error = json.clone().err();
-    let on_command = props.on_command.clone();
-    let submit = move |_| {
-        if let Ok(json) = &json {
-            on_command.emit(ProgramCommand::SetProcesses(json.clone()));
-        }
-    };
     html! {
         <details class="program-processes" open=true>
             <summary>{ "Processes: name, class and arguments" }</summary>
-            <ul>
-                { for rows.iter().enumerate().map(|(i, row)| render_row(props, &rows, i, row)) }
-            </ul>
-            if let Some(error) = &error {
-                <p class="code-error" role="alert">{ error.as_str() }</p>
+            <ul>{ for (0..form.rows.len()).map(|i| render_row(props, &form, i)) }</ul>
+            if let Err(error) = rows_to_json(&form.rows) {
+                <p class="code-error" role="alert">{ error }</p>
             }
-            <div
-                class="group wrap"
-            >
+            <div class="group wrap">
                 <button onclick={add}>{ "Add process" }</button>
-                <button class="primary" disabled={error.is_some()} onclick={submit}>
-                    { "Run these processes" }
-                </button>
             </div>
         </details>
     }
 }
 
-/// The fields of `row`, which is at index `i` of `rows`.
-fn render_row(
-    props: &Props,
-    rows: &UseStateHandle<Vec<ProcessRow>>,
-    i: usize,
-    row: &ProcessRow,
-) -> Html {
+fn render_row(props: &Props, form: &Form, i: usize) -> Html {
+    let row = &form.rows[i];
     let parameters = props
         .classes
         .iter()
         .find(|(class, _)| *class == row.class)
         .map(|(_, names)| names.join(", "));
+    let on_class = form.edit(move |rows, class| rows[i].class = class);
     html! {
         <li>
-            <input
-                type="text"
-                aria-label="Name"
+            <TextField
+                name="Name"
                 value={row.name.clone()}
-                oninput={edit_state(rows, move |rows, e: InputEvent| {
-                    rows[i].name = event_value(&e)
-                })}
+                on_edit={form.edit(move |rows, name| rows[i].name = name)}
             />
             <select
                 aria-label="Class"
-                onchange={edit_state(rows, move |rows, e| rows[i].class = event_value(&e))}
+                onchange={on_class.reform(|e: Event| FieldEdit::whole(event_value(&e)))}
             >
                 { for props
                     .classes
                     .iter()
                     .map(|(class, _)| select_option(class, *class == row.class, class)) }
             </select>
-            <input
-                type="text"
-                aria-label="Arguments"
+            <TextField
+                name="Arguments"
                 value={row.args.clone()}
-                oninput={edit_state(rows, move |rows, e: InputEvent| {
-                    rows[i].args = event_value(&e)
-                })}
+                on_edit={form.edit(move |rows, args| rows[i].args = args)}
             />
             <button
                 aria-label={format!("Remove {}", row.name)}
-                disabled={rows.len() == 1}
-                onclick={edit_state(rows, move |rows, _| drop(rows.remove(i)))}
+                disabled={form.rows.len() == 1}
+                onclick={form.on_click(move |rows| drop(rows.remove(i)))}
             >
                 { "×" }
             </button>

@@ -7,7 +7,9 @@ use super::completions::Completions;
 use super::lines::ScriptLines;
 use super::text_area::{caret, set_caret, set_text, type_difference};
 use lightcone_model::Model;
+use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::features::script::{ScriptCommand, ScriptView};
+use std::cell::Cell;
 use std::rc::Rc;
 use web_sys::{Element, HtmlTextAreaElement};
 use yew::prelude::*;
@@ -21,6 +23,9 @@ pub(crate) struct Props {
     pub view: Rc<ScriptView>,
     pub on_command: Callback<ScriptCommand>,
     pub on_help: Callback<bool>,
+    /// Gets Undo and Redo while the browser has no typing of its own to undo.
+    #[prop_or_default]
+    pub on_undo: Callback<BranchCommand>,
     pub children: Html,
 }
 
@@ -32,6 +37,8 @@ pub(crate) struct ScriptEditor {
     /// Edits that the page has not shown yet. Writing one back would undo the keys typed since.
     pending: Vec<String>,
     shown: Option<Rc<ScriptView>>,
+    /// Whether the user has typed since the page last replaced the text.
+    has_typed: Rc<Cell<bool>>,
 }
 
 pub(crate) enum Msg {
@@ -137,7 +144,21 @@ impl ScriptEditor {
         let is_open = !self.completions.items.is_empty();
         let is_active = self.completions.is_active();
         let selected = self.completions.selected;
+        let has_typed = Rc::clone(&self.has_typed);
+        let on_undo = ctx.props().on_undo.clone();
         ctx.link().batch_callback(move |e: KeyboardEvent| {
+            // The browser's own history would lead to another item's text, or nowhere.
+            if (e.ctrl_key() || e.meta_key())
+                && e.key().eq_ignore_ascii_case("z")
+                && !has_typed.get()
+            {
+                e.prevent_default();
+                on_undo.emit(if e.shift_key() {
+                    BranchCommand::Redo
+                } else {
+                    BranchCommand::Undo
+                });
+            }
             if e.is_composing() || e.shift_key() {
                 return None;
             }
@@ -260,6 +281,7 @@ impl Component for ScriptEditor {
             // The text was changed elsewhere, and replaces what was typed.
             self.pending.clear();
             area.set_value(&view.text);
+            self.has_typed.set(false);
             self.reveal(".marked", self.scroller.cast());
         } else if has_line_changed && area.matches(":focus") == Ok(false) {
             self.reveal(".marked", self.scroller.cast());
@@ -294,7 +316,9 @@ impl Component for ScriptEditor {
         });
 
         let on_help = ctx.props().on_help.clone();
+        let has_typed = Rc::clone(&self.has_typed);
         let oninput = link.callback(move |e: InputEvent| {
+            has_typed.set(true);
             // By the time that Yew handles the message, more keys may have moved the caret.
             if let Some(shows_help) = take_panel_command(&e.target_unchecked_into()) {
                 on_help.emit(shows_help);

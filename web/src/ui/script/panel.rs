@@ -54,6 +54,7 @@ pub(crate) fn ScriptPanel(
                 model={model.clone()}
                 view={Rc::clone(view)}
                 {on_help}
+                on_undo={on_command.reform(Command::Branch)}
                 on_command={on_command.reform(Command::Script)}
             >
                 <div id="script-status" role="status">
@@ -81,7 +82,7 @@ pub(crate) fn ScriptPanel(
                         { "The same as a script: " }
                         <button
                             class="link inline"
-                            onclick={send(on_command, ScriptCommand::DiscardDraft)}
+                            onclick={send(on_command, ScriptCommand::Discard)}
                         >
                             { "Edit that" }
                         </button>
@@ -125,7 +126,7 @@ fn render_error(view: &ScriptView, error: &ScriptError, on_command: &Callback<Co
             <button
                 class="link inline"
                 title="Go back to the last text without an error"
-                onclick={send(on_command, ScriptCommand::DiscardDraft)}
+                onclick={send(on_command, ScriptCommand::Discard)}
             >
                 { "Discard this edit" }
             </button>

@@ -1,7 +1,7 @@
 //! Opens, saves, prints and shares exercises, and opens the sheet and report dialogs.
 
 use super::report::{Content, ReportEditor, SavedPicture, SavedRun, Section};
-use super::{ExerciseCommand, ExerciseId, build, default_id};
+use super::{ExerciseCommand, ExerciseId, answers, build, default_id};
 use crate::features::export::{self, short_link};
 use crate::page::command::Command;
 use crate::page::platform::FigureFile;
@@ -20,6 +20,10 @@ use std::rc::Rc;
 #[derive(Default)]
 pub struct DocumentDialogs {
     pub exercise_id: Option<ExerciseId>,
+    /// The user's answers to it, by question. Those at the end may be missing.
+    pub answers: Rc<Vec<String>>,
+    /// The exercise that `answers` belong to.
+    pub(super) answered: Option<ExerciseId>,
     /// Whether a link opened it.
     pub opened_from_link: bool,
     pub sheets_open: bool,
@@ -53,6 +57,7 @@ pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
             page.documents.opened_from_link = false;
         }
         ExerciseCommand::Select(exercise_id) => page.documents.exercise_id = Some(exercise_id),
+        ExerciseCommand::Answer(question, text) => answers::save(page, question, text),
         ExerciseCommand::Close => page.documents.exercise_id = None,
         ExerciseCommand::ClassSheets { open } => {
             page.store.view(|s| s.player_mut().playback.pause());
@@ -86,13 +91,26 @@ pub(crate) fn handle(page: &mut Page, command: ExerciseCommand) {
             *page.documents.html_to_print.borrow_mut() = Some(format!("<figure>{sheet}</figure>"));
             page.platform.print();
         }
-        ExerciseCommand::CopyLink(exercise_id) => match exercise_link(page, exercise_id) {
-            Some(link) => page.copy_run("link", &link),
+        ExerciseCommand::CopyLink(exercise_id) => match exercise_fragment(page, exercise_id) {
+            Some(fragment) => {
+                let link = format!("{}#{fragment}", page.platform.base_url());
+                page.copy_run("link", &link)
+            }
             None => page
                 .notices
                 .error("This run cannot be shared without its tests.".into()),
         },
     }
+    answers::load(page);
+}
+
+/// Shows the report and the answers as other tabs have left them.
+#[split_point("tools")]
+pub(crate) fn follow_items(page: &mut Page) {
+    if let Some(editor) = &page.documents.report {
+        editor.borrow_mut().follow_item();
+    }
+    answers::load(page);
 }
 
 pub(crate) fn show_report_dialog(page: &mut Page, open: bool) {
@@ -145,21 +163,19 @@ pub(crate) fn open_linked_exercise(page: &mut Page) {
         .value("x")
         .and_then(|text| ExerciseId::parse(&text));
     page.documents.opened_from_link = page.documents.exercise_id.is_some();
+    if page.documents.opened_from_link {
+        answers::load(page);
+    }
 }
 
-/// A link to an exercise. It contains the run unless that is random.
-fn exercise_link(page: &Page, exercise_id: ExerciseId) -> Option<String> {
+/// The end of a link to an exercise. It contains the run unless that is random.
+pub(super) fn exercise_fragment(page: &Page, exercise_id: ExerciseId) -> Option<String> {
     let scenario = page.store.read().document.scenario();
-    let base = page.platform.base_url();
     let lab = scenario.lab.spec().id;
     if !exercise_id.uses_open_run && scenario.lab.spec().program.is_none() {
-        return Some(format!(
-            "{base}#lab={lab}&x={}",
-            exercise_id.to_link_value()
-        ));
+        return Some(format!("lab={lab}&x={}", exercise_id.to_link_value()));
     }
     let shared = Shared::new(&scenario, Audience::Reader)?;
     let params = [("t", "0".to_string()), ("x", exercise_id.to_link_value())];
-    let fragment = share_link::write_fragment(lab, &shared, &params);
-    Some(format!("{base}#{fragment}"))
+    Some(share_link::write_fragment(lab, &shared, &params))
 }

@@ -4,7 +4,6 @@
 //! The *current* section is the run or experiment from which the dialog was opened. It need not be
 //! in the draft, and is not always the *selected* section, which edits apply to.
 
-mod migrations;
 mod picture;
 mod section;
 
@@ -13,16 +12,14 @@ pub(crate) use section::{Content, SavedRun};
 pub use section::{Section, SystemMoment};
 
 use crate::page::platform::Platform;
+use crate::persistence::migrations;
 use crate::persistence::work::{Item, Kind, NOT_SAVED_WARNING, Version, WorkStore};
 use lightcone_engine::Run;
 use lightcone_exercises::report::{CombinedReport, ReportFigures, ReportInput};
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
-/// Releases stored the user's name here, and a draft for each run.
-const RELEASED_NAME_KEY: &str = "lightcone.report-name";
-const OTHER_TAB_WARNING: &str =
-    "Another tab has changed this report too. Both versions are on the start screen.";
+const OTHER_TAB_WARNING: &str = "Another tab has changed this report too. Its text is under Earlier versions on the start screen.";
 
 #[derive(Default, Serialize, Deserialize)]
 pub struct Draft {
@@ -79,10 +76,7 @@ impl ReportEditor {
     ) -> ReportEditor {
         let (seen, draft) = saved.and_then(read_draft).unzip();
         let draft = draft.unwrap_or_else(|| Draft {
-            name: work
-                .released_note(RELEASED_NAME_KEY)
-                .map(|note| note.body())
-                .unwrap_or_default(),
+            name: migrations::report_author(&work).unwrap_or_default(),
             ..Draft::default()
         });
         ReportEditor {
@@ -100,10 +94,7 @@ impl ReportEditor {
     /// Adds a section, or updates the one with the same content. An edited run may be a correction
     /// or a second case, so that choice is left to the user.
     pub(crate) fn include(&mut self, current: Section) {
-        if let Some((version, draft)) = self.successor() {
-            self.seen = Some(version);
-            self.draft = draft;
-        } else if self.seen.is_some_and(|seen| self.work.get(seen).is_none()) {
+        if !self.follow_item() && self.seen.is_some_and(|seen| self.work.get(seen).is_none()) {
             // The stored report is gone and has no successor, so the user has deleted it.
             self.current = None;
             self.change(ReportEdit::StartNew);
@@ -128,11 +119,9 @@ impl ReportEditor {
     fn adopt_released_draft(&mut self) {
         if let Some(current) = &mut self.current
             && let Some(run) = current.run()
-            && let Some(note) = self
-                .work
-                .released_note(&format!("lightcone.report.{}", run.origin))
+            && let Some(json) = migrations::report_input(&self.work, &run.origin)
         {
-            current.input = serde_json::from_str(&note.body()).unwrap_or_default();
+            current.input = serde_json::from_str(&json).unwrap_or_default();
             if self.draft.sections.is_empty() && self.draft.title.is_empty() {
                 self.draft.title = std::mem::take(&mut current.input.title);
             }
@@ -141,11 +130,23 @@ impl ReportEditor {
 
     /// What another tab has made of the revision that this one shows.
     fn successor(&self) -> Option<(Version, Draft)> {
-        let seen = self.seen?;
-        if self.work.get(seen).is_some() {
-            return None;
-        }
-        read_draft(self.work.revisions(Kind::Report, seen.id).first()?)
+        read_draft(&self.work.successor(self.seen?)?)
+    }
+
+    /// Continues with the report as another tab has left it. Returns whether one has changed it.
+    pub fn follow_item(&mut self) -> bool {
+        let Some((version, draft)) = self.successor() else {
+            return false;
+        };
+        self.selected = self.selected.min(draft.sections.len().saturating_sub(1));
+        self.seen = Some(version);
+        self.draft = draft;
+        true
+    }
+
+    /// The revision that the draft is saved as.
+    pub fn version(&self) -> Option<Version> {
+        self.seen
     }
 
     /// Whether an edit of this draft can be made in another one without overwriting anything.
@@ -294,7 +295,8 @@ impl ReportEditor {
 
     /// # Errors
     /// If a stored run can no longer be opened.
-    pub fn document(&self) -> Result<CombinedReport, String> {
+    pub fn document(&mut self) -> Result<CombinedReport, String> {
+        self.follow_item();
         let draft = &self.draft;
         let sections = (1..).zip(&draft.sections).map(|(number, section)| {
             let result = section.lay_out(&*self.platform);

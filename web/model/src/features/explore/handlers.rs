@@ -126,7 +126,7 @@ pub(crate) fn open_failing_run(page: &mut Page, failing_run: &FailingRunSummary)
                 session.viewer().set_axis(Axis::Story);
                 session.viewer().fit();
             }
-            page.open_in_new_history_entry(session, "open a failing run".into());
+            page.open_in_new_history_entry(session);
             page.open_tool(Some(Tool::Explore));
             page.notices.error(format!(
                 "The search found this run. {}",

@@ -14,6 +14,7 @@ use super::{
 };
 use crate::features::embed::embed_html;
 use crate::features::imported::{ImportedFile, ImportedKind};
+use crate::features::script;
 use crate::page::command::Command;
 use crate::page::jobs::{Job, WorkerMessage};
 use crate::page::platform::Worker;
@@ -90,6 +91,10 @@ pub(crate) fn handle(page: &mut Page, command: ExportCommand) {
     );
     if !keeps_dialog {
         page.export.dialog_options = None;
+    }
+    let opens_for_run = command == ExportCommand::Open && page.imported_kind().is_none();
+    if opens_for_run && script::refuse_if_faulty(page) {
+        return;
     }
     match command {
         ExportCommand::Open => open_dialog(page, page.imported_file()),
@@ -192,6 +197,9 @@ pub(crate) fn quick_export(page: &mut Page, format: QuickExport) {
 }
 
 fn export_run(page: &mut Page, options: &ExportOptions, destination: Destination) {
+    if script::refuse_if_faulty(page) {
+        return;
+    }
     page.export.last_options = Some(*options);
     match destination {
         Destination::File if !options.is_picture() => save_records(page, options),

@@ -8,24 +8,27 @@ pub(crate) use testing::on_tests_message;
 
 use super::{ProgramCommand, opening_scenario};
 use crate::page::command::Command;
+use crate::page::parts::Part;
 use crate::page::platform::Worker;
 use crate::page::screen::Sheet;
-use crate::page::{Page, PageMode};
+use crate::page::{Page, PageMode, mark_as_viewed};
 use crate::persistence::storage::StorageArea;
-use crate::persistence::work::{Item, Kind, Version};
+use crate::persistence::work::{Item, Kind, Version, hash};
 use crate::session::{PlayerCommand, Session};
 use lightcone_base::format::with_thousands;
 use lightcone_engine::Run;
 use lightcone_program::{PYTHON, examples, guide};
 use lightcone_protocol::{Interruption, InterruptionKind, Lab};
 use lightcone_python_rpc::StopReason;
+use lightcone_scenario::Labs;
 use lightcone_spec::ProgramError;
 use lightcone_split::split_point;
-use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 /// The text in this tab's editor until it has loaded. The URL has the last version that did.
 const REJECTED_EDIT_STORAGE_KEY: &str = "lightcone.editor";
+/// Runs in the place of a program that has not loaded even once. It does nothing.
+const BLANK_PROGRAM: &str = "\"\"\"No run yet\"\"\"\n\n\nclass Process:\n    pass\n";
 const CODE_CHOICE_STORAGE_KEY: &str = "lightcone.code";
 
 /// A text in the editor that does not load.
@@ -39,14 +42,19 @@ pub struct RejectedEdit {
     pub stop: Option<StopReason>,
 }
 
+impl RejectedEdit {
+    /// Whether the diagram shows an earlier version of this text.
+    pub fn has_working_version(&self) -> bool {
+        self.running_source != BLANK_PROGRAM
+    }
+}
+
 /// The editor and the gallery.
 #[derive(Default)]
 pub struct ProgramState {
     rejected_edit: Option<Rc<RejectedEdit>>,
     /// The editor's text, if it has not been run yet.
-    typed: RefCell<Option<String>>,
-    /// The editor's text as it was last saved.
-    saved: Cell<Option<Version>>,
+    typed: Option<String>,
     /// Whether the user has opened or closed the editor for this program.
     code_choice: Option<bool>,
     /// The user's own programs, while the gallery is open.
@@ -193,48 +201,114 @@ pub(crate) fn show_interrupted_link_program(page: &mut Page) -> bool {
     shows_editor(page)
 }
 
-/// A program with an error is opened as an edit of the smallest program.
+/// The first scenario of a program, or of the blank one if it does not load.
+#[split_point("tools")]
+pub(crate) fn opening_session(labs: Labs, text: &str) -> Result<Session, String> {
+    let loaded = (PYTHON.load)(text, None).or_else(|_| (PYTHON.load)(BLANK_PROGRAM, None));
+    let lab = loaded.map_err(|error| error.message)?;
+    let scenario = labs.parse(&opening_scenario(lab.spec()).json());
+    Ok(Session::open_ended(
+        labs,
+        scenario.map_err(|error| error.to_string())?,
+    ))
+}
+
 fn open_program(page: &mut Page, text: String) {
-    match (PYTHON.load)(&text, None).or_else(|_| (PYTHON.load)(examples::STARTER_PROGRAM, None)) {
-        Ok(lab) => {
-            page.open_scenario_json(&opening_scenario(lab.spec()).json());
-            set_code_choice(page, None);
-            if guide::step_of(&text).is_some() {
-                // A step is judged at the end of its run.
-                page.store
-                    .view(|s| s.handle_player_command(PlayerCommand::SeekEdge { end: true }));
-            }
-            apply_program_source(page, text);
-            page.screen.sheet = if is_code_open(page) {
-                Sheet::Code
-            } else {
-                Sheet::Pane
-            };
+    let mut session = match opening_session(page.labs(), &text) {
+        Ok(session) => session,
+        Err(problem) => {
+            let sentence = format!("The program cannot be opened: {problem}.");
+            return page.notices.error(sentence);
         }
-        Err(error) => page
-            .notices
-            .error(format!("The program cannot be opened: {}.", error.message)),
+    };
+    if text == guide::initial_program() {
+        mark_as_viewed(&mut session);
+    } else if !is_example(&text) {
+        let known = page.work.find_revision(Kind::Program, hash(&text));
+        let version = known.unwrap_or_else(|| page.work.save(Item::program(&text), None));
+        session.document.tree().work.program.set(Some(version));
     }
+    page.open_session(session);
+    set_code_choice(page, None);
+    if guide::step_of(&text).is_some() {
+        // A step is judged at the end of its run.
+        page.store
+            .view(|s| s.handle_player_command(PlayerCommand::SeekEdge { end: true }));
+    }
+    apply_program_source(page, text);
+    page.screen.sheet = if is_code_open(page) {
+        Sheet::Code
+    } else {
+        Sheet::Pane
+    };
+}
+
+fn is_example(text: &str) -> bool {
+    examples::ALL.iter().any(|example| example.source == text)
+}
+
+/// `None` unless the open run has a program.
+fn editor_text(page: &Page) -> Option<String> {
+    let running = page.store.read().document.program()?.source;
+    let shown = current_rejected_edit(page).map_or(running, |rejected| &rejected.text);
+    Some(page.program.typed.as_deref().unwrap_or(shown).into())
 }
 
 /// Saves the editor's text as work, and for a reload.
-///
-/// A closing tab calls this directly, since it may handle no further message.
-#[split_point("tools")]
-pub fn keep_typed_text(page: &Page, text: String) {
-    let Some(program) = page.store.read().document.program() else {
+fn keep_typed_text(page: &mut Page, text: String) {
+    let (Some(before), Some(program)) = (editor_text(page), page.store.read().document.program())
+    else {
         return;
     };
-    let ProgramState { typed, saved, .. } = &page.program;
-    if examples::ALL.iter().all(|example| example.source != text) {
-        let typed = typed.borrow();
-        let shown = current_rejected_edit(page).map_or(program.source, |rejected| &rejected.text);
-        let before = typed.as_deref().unwrap_or(shown);
-        let item = Item::program(&text);
-        saved.set(Some(page.work.save_text_edit(item, before, saved.get())));
+    let link = Rc::clone(&page.store.read().document.tree().work);
+    let seen = link.program.get();
+    if seen.is_some() || !is_example(&text) {
+        let version = page
+            .work
+            .save_text_edit(Item::program(&text), &before, seen);
+        link.program.set(Some(version));
     }
     keep_for_reload(page, (text != program.source).then_some(&text));
-    typed.replace(Some(text));
+    page.program.typed = Some(text);
+}
+
+/// Saves the text that Undo or Redo has brought into the editor.
+pub(crate) fn after_undo(page: &Page) {
+    let seen = page.store.read().document.tree().work.program.get();
+    if let Some(seen) = seen {
+        save_editor_text(page, seen);
+    }
+}
+
+#[split_point("tools")]
+fn save_editor_text(page: &Page, seen: Version) {
+    if let Some(text) = editor_text(page) {
+        let version = page.work.save(Item::program(&text), Some(seen));
+        page.store
+            .read()
+            .document
+            .tree()
+            .work
+            .program
+            .set(Some(version));
+    }
+}
+
+/// Shows the saved program as it is now. It may have been edited in another tab, or in a later
+/// entry of the browser's history.
+pub(crate) fn follow_item(page: &mut Page) {
+    let link = Rc::clone(&page.store.read().document.tree().work);
+    // A saved run has its own copy of the program.
+    if let (Some(seen), None) = (link.program.get(), link.version.get())
+        && page.platform.has_part(Part::Interpreter)
+        && let Some(item) = page.work.current(Kind::Program, seen.id)
+    {
+        link.program.set(Some(item.version));
+        if editor_text(page).is_some_and(|shown| shown != item.body()) {
+            apply_program_source(page, item.body());
+            page.after_change();
+        }
+    }
 }
 
 fn keep_for_reload(page: &Page, text: Option<&str>) {
@@ -249,7 +323,7 @@ fn edit_program(page: &mut Page, text: String) {
         return;
     }
     page.url.awaits_program = false;
-    if page.program.typed.borrow().as_ref() != Some(&text) {
+    if page.program.typed.as_ref() != Some(&text) {
         keep_typed_text(page, text.clone());
     }
     apply_program_source(page, text);
@@ -293,7 +367,7 @@ pub(crate) fn apply_program_source(page: &mut Page, text: String) {
 
 fn set_rejected_edit(page: &mut Page, rejected: Option<RejectedEdit>) {
     keep_for_reload(page, rejected.as_ref().map(|rejected| &*rejected.text));
-    page.program.typed.take();
+    page.program.typed = None;
     page.program.rejected_edit = rejected.map(Rc::new);
 }
 

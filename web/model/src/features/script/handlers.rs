@@ -1,44 +1,38 @@
-//! Handles the Script panel. A text that is not the run's script is kept beside the run, as a
-//! draft.
+//! Handles the Script panel. Its text is part of the run's scenario, also while it has an error.
 
 use super::{LineStart, ScriptCommand, ScriptView};
 use crate::features::log_viewer::to_sentence;
 use crate::features::{actions, program};
+use crate::page::parts::Part;
 use crate::page::platform::Region;
 use crate::page::screen::Sheet;
 use crate::page::{Page, PageMode};
-use crate::persistence::storage::{Storage, StorageArea};
-use crate::session::{Session, WorkLink};
+use crate::persistence::migrations;
+use crate::persistence::storage::Storage;
+use crate::session::Session;
 use lightcone_base::format::{pluralize, shorten};
 use lightcone_diagram::unmatched_labels;
 use lightcone_protocol::episodes::join_with_and;
 use lightcone_scenario::Scenario;
-use lightcone_script::{self as script, Correction, ScriptError};
+use lightcone_script::{self as script, CompiledScript, Correction, ScriptError};
 use lightcone_split::split_point;
 use std::rc::Rc;
 
-/// Where released pages kept a faulty text across a reload.
-const DRAFT_STORAGE_KEY: &str = "lightcone.script-draft";
-/// Written by the released versions' console.
-const HISTORY_STORAGE_KEY: &str = "lightcone.console";
 /// A notice names this many dropped actions, and counts the rest.
 const DROPPED_NAMED_MAX: usize = 4;
 
-struct Draft {
+/// What is wrong with a text. It is computed, and kept only because that is slow.
+struct Diagnosis {
     text: String,
-    /// The script that it stands in for. It is shown only with that one.
-    replaced: String,
-    /// `None` for a text in another notation.
-    error: Option<ScriptError>,
+    error: ScriptError,
     correction: Option<Correction>,
 }
 
 pub struct ScriptPanel {
     /// A phone has a sheet for it instead.
     is_open: bool,
-    draft: Option<Draft>,
-    /// The run that the draft is saved with.
-    work: Rc<WorkLink>,
+    /// Of the open run's faulty script.
+    diagnosis: Option<Diagnosis>,
     /// The last run with a program that typing has replaced. Its `lab` line may only be gone for a
     /// moment.
     detached: Option<Scenario>,
@@ -48,15 +42,11 @@ pub struct ScriptPanel {
 
 impl ScriptPanel {
     pub(crate) fn new(storage: &dyn Storage) -> ScriptPanel {
-        let history = storage
-            .read(StorageArea::Local, HISTORY_STORAGE_KEY)
-            .unwrap_or_default();
         ScriptPanel {
             is_open: false,
-            draft: None,
-            work: Rc::default(),
+            diagnosis: None,
             detached: None,
-            history: history.lines().map(String::from).collect(),
+            history: migrations::typed_commands(storage).into(),
             focus_requests: 0,
         }
     }
@@ -79,11 +69,10 @@ pub(crate) fn show(page: &mut Page, open: bool) {
     }
 }
 
-fn current_draft(page: &Page) -> Option<&Draft> {
-    page.script
-        .draft
-        .as_ref()
-        .filter(|draft| draft.replaced == page.store.read().script_text())
+/// Whether the panel shows the run's own script, and not a faulty text or Mermaid.
+fn shows_own_script(s: &Session) -> bool {
+    let scenario = s.run().scenario();
+    scenario.faulty_script().is_none() && scenario.mermaid().is_none()
 }
 
 /// `None` if the panel is closed.
@@ -94,9 +83,9 @@ pub fn view(page: &Page) -> Option<ScriptView> {
 #[split_point("script")]
 fn shown_view(page: &Page) -> ScriptView {
     let s = page.store.read();
-    let draft = current_draft(page);
-    let error = draft.and_then(|draft| draft.error.clone());
-    let command = if draft.is_none() {
+    let diagnosis = page.script.diagnosis.as_ref();
+    let error = diagnosis.map(|diagnosis| diagnosis.error.clone());
+    let command = if shows_own_script(&s) {
         s.current_command()
     } else {
         None
@@ -115,7 +104,7 @@ fn shown_view(page: &Page) -> ScriptView {
                 .map(|note| script::follow_note(&script, note)),
         );
     }
-    if draft.is_none()
+    if shows_own_script(&s)
         && let Some(wait) = s.script().ok().and_then(|script| script.waits().next())
     {
         notes.push(format!(
@@ -125,17 +114,14 @@ fn shown_view(page: &Page) -> ScriptView {
     }
     notes.extend(command.as_ref().and_then(|command| s.result_of(command)));
 
-    let text = draft.map_or_else(|| s.script_text(), |draft| draft.text.clone());
-    let translation = match draft {
-        Some(draft) if error.is_none() => Some(draft.replaced.clone()),
-        _ => None,
-    };
+    let text = s.typed_script();
+    let translation = (error.is_none() && !shows_own_script(&s)).then(|| s.script_text());
     ScriptView {
         starts: line_starts(&s, &text).into(),
         text,
         translation,
         error,
-        correction: draft.and_then(|draft| draft.correction.clone()),
+        correction: diagnosis.and_then(|diagnosis| diagnosis.correction.clone()),
         notes,
         suggestions,
         current_line: command.map(|command| command.line),
@@ -191,11 +177,11 @@ pub(crate) fn handle(page: &mut Page, command: ScriptCommand) {
                 script::compile(page.labs(), &text, Some(page.store.read().run().scenario()));
             match compiled {
                 Ok(compiled) => page.open_new_run(compiled.scenario),
-                Err(error) => show_faulty_text(page, text, error),
+                Err(_) => show_faulty_text(page, text),
             }
         }
-        ScriptCommand::DiscardDraft => set_draft(page, None),
-        ScriptCommand::Select(offset) if current_draft(page).is_none() => {
+        ScriptCommand::Discard => page.store.change(Session::discard_typed_script),
+        ScriptCommand::Select(offset) if shows_own_script(&page.store.read()) => {
             page.store.view(|s| s.select_command_at(offset))
         }
         ScriptCommand::Select(_) => {}
@@ -219,63 +205,52 @@ pub(crate) fn handle(page: &mut Page, command: ScriptCommand) {
     }
 }
 
-fn set_draft(page: &mut Page, draft: Option<(String, Option<ScriptError>)>) {
-    let faulty = draft.as_ref().filter(|(_, error)| error.is_some());
-    page.script.work = Rc::clone(&page.store.read().document.tree().work);
-    page.script
-        .work
-        .faulty_script
-        .replace(faulty.map(|(text, _)| text.clone()));
-    page.script.draft = draft.map(|(text, error)| Draft {
-        correction: error.as_ref().and_then(|error| {
-            script::correct(
-                page.labs(),
-                &text,
-                Some(page.store.read().run().scenario()),
-                error,
-            )
-        }),
-        text,
-        error,
-        replaced: page.store.read().script_text(),
-    });
+/// Puts a text into the panel, where its error can be corrected.
+pub(crate) fn show_faulty_text(page: &mut Page, text: String) {
+    if page.mode == PageMode::Normal {
+        // It is an item of its own, and must not be saved over the run that is open now.
+        let mut scenario = page.store.read().document.scenario();
+        scenario.set_faulty_script(Some(text));
+        page.open_in_new_history_entry(Session::new(page.labs(), scenario));
+    }
 }
 
-/// Puts a text into the panel, where its error can be corrected.
-pub(crate) fn show_faulty_text(page: &mut Page, text: String, error: ScriptError) {
-    if page.mode == PageMode::Normal {
-        // Once it is corrected, it must not be saved over the run that is open now.
-        page.write_url_and_save();
-        page.store
-            .change(|s| s.document.set_work_link(Rc::default()));
-        set_draft(page, Some((text, Some(error))));
-        page.on_start_screen = false;
-        page.uncover_diagram();
-        show(page, true);
+fn compile(page: &Page, text: &str) -> Result<CompiledScript, ScriptError> {
+    let returns_to = |detached: &&Scenario| {
+        page.store.read().document.program().is_none()
+            && script::lab_id(text) == Some(detached.lab.spec().id)
+    };
+    match page.script.detached.as_ref().filter(returns_to) {
+        Some(detached) => script::compile(page.labs(), text, Some(detached)),
+        None => page.store.read().compile_edit(text),
     }
+}
+
+fn diagnose(page: &mut Page, text: String, error: ScriptError) {
+    let s = page.store.read();
+    page.script.diagnosis = Some(Diagnosis {
+        correction: script::correct(page.labs(), &text, Some(s.run().scenario()), &error),
+        text,
+        error,
+    });
 }
 
 #[split_point("tools")]
 fn edit(page: &mut Page, text: String) {
-    let returns_to = |detached: &&Scenario| {
-        page.store.read().document.program().is_none()
-            && script::lab_id(&text) == Some(detached.lab.spec().id)
-    };
-    let compiled = match page.script.detached.as_ref().filter(returns_to) {
-        Some(detached) => script::compile(page.labs(), &text, Some(detached)),
-        None => page.store.read().compile_edit(&text),
-    };
-    let mut compiled = match compiled {
+    let mut compiled = match compile(page, &text) {
         Ok(compiled) => compiled,
-        Err(error) => return set_draft(page, Some((text, Some(error)))),
+        Err(error) => {
+            page.store.change(|s| s.set_faulty_script(text.clone()));
+            return diagnose(page, text, error);
+        }
     };
+    page.script.diagnosis = None;
     // The notice's undo button would now undo the wrong step.
     page.notices.dismiss();
     compiled.notes.extend(compiled.scenario.warnings());
     for unmatched in unmatched_labels(&compiled.scenario) {
         script::add_note(&mut compiled, unmatched.note, unmatched.line);
     }
-    let is_translated = compiled.text() != text;
     let lab = compiled.scenario.lab;
     if lab != page.store.read().lab() {
         if page.store.read().document.program().is_some() {
@@ -291,14 +266,13 @@ fn edit(page: &mut Page, text: String) {
         }
         page.replace_session(session, "change the lab".into());
     }
-    page.store.change(|s| s.set_typed_script(compiled));
-    set_draft(page, is_translated.then_some((text, None)));
+    page.store.change(|s| s.set_typed_script(text, compiled));
 }
 
-/// If the user's draft of the script has an error, shows it and returns true. The caller must then
-/// leave the run alone, because editing its script would replace the draft.
-pub(crate) fn refuse_if_draft_has_error(page: &mut Page) -> bool {
-    let Some(line) = current_draft(page).and_then(|draft| Some(draft.error.as_ref()?.line)) else {
+/// If the script has an error, shows it and returns true. The caller must then leave the run alone:
+/// a change would replace the user's text, and a figure would lack its last lines.
+pub(crate) fn refuse_if_faulty(page: &mut Page) -> bool {
+    let Some(line) = page.script.diagnosis.as_ref().map(|d| d.error.line) else {
         return false;
     };
     show(page, true);
@@ -309,45 +283,54 @@ pub(crate) fn refuse_if_draft_has_error(page: &mut Page) -> bool {
     true
 }
 
-/// Opens the panel at the start, for a run with a script or a draft from before a reload.
+/// Opens the panel at the start, for a run with a script.
 pub(crate) fn restore(page: &mut Page) {
-    if page.mode != PageMode::Normal || page.on_start_screen {
+    if page.on_start_screen {
         return;
     }
-    let draft = page
-        .platform
-        .storage()
-        .take(StorageArea::Session, DRAFT_STORAGE_KEY);
-    if let Some(text) = draft
+    if let Some(text) = migrations::take_script_draft(page.platform.storage())
         && page.platform.is_reload_or_history_navigation()
     {
         edit(page, text);
+        show(page, true);
     }
-    follow_open_run(page);
+    follow_faulty_script(page);
     // Someone who has only held messages in a program expects its code.
     let is_about_code = page.store.read().document.program().is_some()
         && page.store.read().document.tree().builtin_id.is_some();
-    if (page.store.read().document.has_script() && !is_about_code) || page.script.draft.is_some() {
+    if page.mode == PageMode::Normal && page.store.read().document.has_script() && !is_about_code {
         show(page, true);
     }
 }
 
-/// Shows the faulty text of a run that has just been opened, or else records the one in the panel.
-fn follow_open_run(page: &mut Page) {
-    let work = Rc::clone(&page.store.read().document.tree().work);
-    if Rc::ptr_eq(&work, &page.script.work) {
-        let faulty = current_draft(page).filter(|draft| draft.error.is_some());
-        work.faulty_script
-            .replace(faulty.map(|draft| draft.text.clone()));
-        return;
+/// Shows the error of a faulty script that has not been typed just now, but opened or undone to.
+fn follow_faulty_script(page: &mut Page) {
+    let s = page.store.read();
+    let faulty = s.run().scenario().faulty_script().map(String::from);
+    drop(s);
+    let diagnosis = &mut page.script.diagnosis;
+    diagnosis.take_if(|diagnosis| Some(&diagnosis.text) != faulty.as_ref());
+    if let (Some(text), None) = (faulty, diagnosis)
+        && page.platform.has_part(Part::All)
+    {
+        show_faulty_script(page, text);
     }
-    let text = work.faulty_script.borrow().clone();
-    page.script.work = work;
-    page.script.draft = None;
-    if let Some(text) = text {
-        edit(page, text);
-        show(page, true);
+}
+
+#[split_point("tools")]
+fn show_faulty_script(page: &mut Page, text: String) {
+    match compile(page, &text) {
+        // It was saved before the compiler had been downloaded, or by an earlier compiler.
+        Ok(_) => edit(page, text),
+        Err(error) => {
+            if page.mode != PageMode::Normal {
+                let problem = format!("The script has an error at {error}");
+                page.notices.error(to_sentence(&problem));
+            }
+            diagnose(page, text, error);
+        }
     }
+    show(page, true);
 }
 
 /// Brings the text up to date after any change, and says which actions that change has dropped.
@@ -355,7 +338,7 @@ pub(crate) fn after_change(page: &mut Page) {
     if page.store.read().needs_script_update() {
         page.store.change(Session::update_script);
     }
-    follow_open_run(page);
+    follow_faulty_script(page);
     if !page.store.read().document.script.has_dropped_actions() {
         return;
     }

@@ -5,10 +5,11 @@
     reason = "a new command has to say what it touches"
 )]
 
-use super::{Command, LayoutCommand, MenuTarget, ViewCommand};
+use super::{Command, LayoutCommand, MenuTarget, TypingStage, ViewCommand};
 use crate::features::branches::BranchCommand;
 use crate::features::documents::ExerciseCommand;
 use crate::features::experiment::ExperimentCommand;
+use crate::features::export::QuickExport;
 use crate::features::guide::GuideCommand;
 use crate::features::history_check::HistoryCommand;
 use crate::features::log_viewer::LogCommand;
@@ -25,9 +26,9 @@ pub(crate) enum Effect {
     Views,
     /// It may change the run, or the state of a feature.
     Changes,
-    /// It changes the run's script other than by an action. That is refused while the Script panel
-    /// has a text with an error, which would be lost.
-    EditsScript,
+    /// It changes the run's script other than by an action, or makes a figure of the run. That is
+    /// refused while the script has an error.
+    NeedsValidScript,
 }
 
 /// What a command names. It is dropped if that has been replaced since its control was rendered.
@@ -113,11 +114,13 @@ const CHANGES: Policy = Policy {
     ..VIEWS
 };
 const EDITS_SCRIPT: Policy = Policy {
-    effect: Effect::EditsScript,
+    effect: Effect::NeedsValidScript,
     ..VIEWS
 };
 /// Belongs to a tool, whose code arrives last.
 const TOOL: Policy = CHANGES.in_part(Part::All);
+/// Makes a figure or a table of the open run.
+const EXPORTS: Policy = EDITS_SCRIPT.in_part(Part::All).needing_whole_run();
 
 impl Policy<'_> {
     const fn about(self, subject: Subject) -> Self {
@@ -198,6 +201,16 @@ impl Command {
             Command::Player(command) => player_policy(*command),
             Command::Live(command) => live_policy(*command),
             Command::View(command) => view_policy(command),
+            Command::Typed(stage, command) => {
+                let policy = command.policy();
+                match (stage, policy.subject) {
+                    (TypingStage::Only | TypingStage::First, _) | (_, Subject::Page) => policy,
+                    // The earlier keystrokes have renamed processes and rebuilt the run.
+                    (TypingStage::Next | TypingStage::Last | TypingStage::Cancel, _) => {
+                        policy.about(Run)
+                    }
+                }
+            }
             Command::ToggleCut | Command::Reset | Command::CancelJob => CHANGES,
             Command::Action(_)
             | Command::Actions(..)
@@ -229,7 +242,7 @@ impl Command {
                 interpreter: opening.policy().interpreter,
                 ..TOOL.opening_content()
             },
-            Command::StartScreen => CHANGES
+            Command::StartScreen | Command::Back => CHANGES
                 .with_interpreter(InterpreterNeed::Never)
                 .keeping_start_screen(),
 
@@ -244,11 +257,12 @@ impl Command {
             Command::Script(command) => script_policy(command),
             Command::Imported(_) | Command::MemoryTrace(_) => TOOL,
             Command::AddRunToReport
-            | Command::AddPictureToReport(_)
+            | Command::QuickExport(QuickExport::Metrics | QuickExport::Table) => EXPORTS,
+            Command::AddPictureToReport(_)
             | Command::Challenge(_)
             | Command::Explore(_)
             | Command::ExportDialog(_)
-            | Command::QuickExport(_) => TOOL.needing_whole_run(),
+            | Command::QuickExport(QuickExport::Scenario) => TOOL.needing_whole_run(),
             Command::Report { open: true } => TOOL
                 .with_interpreter(InterpreterNeed::ForReport)
                 .keeping_start_screen(),
@@ -390,7 +404,7 @@ fn branch_policy(command: &BranchCommand) -> Policy<'static> {
 fn exercise_policy(command: &ExerciseCommand) -> Policy<'static> {
     use ExerciseCommand as C;
     let policy = match command {
-        C::Select(_) | C::Close => CHANGES.in_part(Part::TEACHING),
+        C::Select(_) | C::Answer(..) | C::Close => CHANGES.in_part(Part::TEACHING),
         C::ClassSheets { .. } => TOOL.keeping_start_screen(),
         C::Open | C::Save { .. } | C::Print(_) | C::CopyLink(_) => TOOL,
     };
@@ -515,7 +529,7 @@ fn program_policy(command: &ProgramCommand) -> Policy<'static> {
         .with_interpreter(InterpreterNeed::Always)
         .keeping_start_screen();
     match command {
-        C::Gallery { .. } => runs_python.with_interpreter(InterpreterNeed::Never),
+        C::Gallery { .. } | C::Type(_) => runs_python.with_interpreter(InterpreterNeed::Never),
         C::Resume => Policy {
             budget: ProgramBudget::Frame,
             ..runs_python
@@ -526,7 +540,6 @@ fn program_policy(command: &ProgramCommand) -> Policy<'static> {
         | C::OpenLatest
         | C::OpenGuide
         | C::ToggleCode
-        | C::Type(_)
         | C::Edit(_)
         | C::SetProcesses(_)
         | C::RunUnfinished
@@ -548,7 +561,7 @@ fn script_policy(command: &ScriptCommand) -> Policy<'static> {
             .about(menu_subject(MenuTarget::Name(*target)))
             .in_part(Part::All),
         C::EditCommand(..) => EDITS_SCRIPT.about(Subject::Run).in_part(Part::All),
-        C::Show { open: false } | C::Start(_) | C::DiscardDraft | C::Select(_) | C::Hold(_) => TOOL,
+        C::Show { open: false } | C::Start(_) | C::Discard | C::Select(_) | C::Hold(_) => TOOL,
     }
 }
 

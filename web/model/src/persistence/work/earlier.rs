@@ -1,213 +1,200 @@
-//! Keeps the revisions that a save or Delete has replaced.
+//! Keeps the revisions that a save or Delete has replaced. Only the user erases them.
 //!
-//! All that thinning needs is in an earlier version's key, so that a keystroke reads no values.
-//! Released pages do not know these keys, and so do not list them as work.
+//! They go into the [archive](crate::persistence::storage::Archive), which has room for all, but answers late. Until it has taken one,
+//! that version *waits* in local storage, where it outlasts a tab that closes.
 
-use super::{Item, Kind, Version, text_field};
-use crate::persistence::storage::Storage;
+use super::{Item, Replacement, Version};
+use crate::persistence::migrations;
 use crate::persistence::storage::StorageArea::Local;
-use lightcone_base::json::JsonValue;
-use strum::{EnumString, IntoStaticStr};
-use xxhash_rust::xxh64::xxh64;
+use crate::persistence::storage::{ArchiveEntry, Reply, StorageHost};
+use lightcone_base::sort::sort_by_key;
+use std::cell::{Cell, RefCell};
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::rc::Rc;
 
-const KEY_PREFIX: &str = "lightcone.earlier.";
-const VERSIONS_PER_ITEM_MAX: usize = 16;
-/// So many of an item's versions before a large edit are kept in preference to all others.
-const LARGE_EDITS_KEPT: usize = 8;
-/// A fifth of what browsers allow, so that settings and other pages of the site still have room.
-const TOTAL_BYTES_MAX: u64 = 1_000_000;
-/// An edit is large if it removes so many phrases, which is more than a line of a script has.
-const LARGE_EDIT_PHRASES_MIN: u32 = 20;
-/// It is also large if it removes half of a short text, and more than retyping two words would.
-const REPLACED_PHRASES_MIN: u32 = 7;
+const WAITING_PREFIX: &str = "lightcone.replaced.";
 
-/// What has replaced a version. These names are stored.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr)]
-#[strum(serialize_all = "lowercase")]
-pub enum Replacement {
-    Edit,
-    /// An edit that removed much text, such as pasting over it.
-    LargeEdit,
-    Deletion,
-}
-
-impl Replacement {
-    pub(super) fn between(old: &Item, new: &Item) -> Replacement {
-        let [old, new] = [old, new].map(user_text);
-        let removed = removed_phrases(&old, &new);
-        let is_replaced =
-            removed >= REPLACED_PHRASES_MIN && 2 * removed >= removed_phrases(&old, "");
-        if is_replaced || removed >= LARGE_EDIT_PHRASES_MIN {
-            Replacement::LargeEdit
-        } else {
-            Replacement::Edit
-        }
-    }
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// What a list shows of a version. It is the version's key, so that listing reads no values.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EarlierVersion {
     pub version: Version,
     pub replacement: Replacement,
-    /// A Unix time.
+    /// Both are Unix times.
+    pub saved_at_ms: u64,
     pub replaced_at_ms: u64,
-    bytes: u64,
+    pub name: String,
 }
 
 impl EarlierVersion {
-    fn parse(key: &str) -> Option<EarlierVersion> {
-        let mut fields = key.strip_prefix(KEY_PREFIX)?.splitn(4, '.');
+    pub(crate) fn new(item: &Item, replacement: Replacement, now_ms: u64) -> EarlierVersion {
+        EarlierVersion {
+            version: item.version,
+            replacement,
+            saved_at_ms: item.saved_at_ms.unwrap_or(now_ms),
+            replaced_at_ms: now_ms,
+            name: item.name().into(),
+        }
+    }
+
+    pub(super) fn parse(key: &str) -> Option<EarlierVersion> {
+        let mut fields = key.splitn(5, ' ');
         Some(EarlierVersion {
-            replaced_at_ms: fields.next()?.parse().ok()?,
-            bytes: fields.next()?.parse().ok()?,
-            replacement: fields.next()?.parse().ok()?,
             version: Version::parse(fields.next()?)?,
+            replacement: fields.next()?.parse().ok()?,
+            saved_at_ms: fields.next()?.parse().ok()?,
+            replaced_at_ms: fields.next()?.parse().ok()?,
+            name: fields.next()?.into(),
         })
     }
 
-    fn key(self) -> String {
-        let EarlierVersion {
-            version,
-            replaced_at_ms,
-            bytes,
-            ..
-        } = self;
+    fn key(&self) -> String {
         let replacement: &str = self.replacement.into();
-        format!("{KEY_PREFIX}{replaced_at_ms}.{bytes}.{replacement}.{version}")
-    }
-
-    /// Whether it belongs to the item that has this version.
-    pub fn belongs_to(self, version: Version) -> bool {
-        (self.version.kind, self.version.id) == (version.kind, version.id)
-    }
-
-    pub(super) fn read(self, storage: &dyn Storage) -> Option<Item> {
-        Item::parse(&storage.read(Local, &self.key())?)
-    }
-
-    pub(super) fn remove(self, storage: &dyn Storage) {
-        storage.remove(Local, &self.key());
+        format!(
+            "{} {replacement} {} {} {}",
+            self.version, self.saved_at_ms, self.replaced_at_ms, self.name
+        )
     }
 }
 
-/// Newest first.
-pub(super) fn list(storage: &dyn Storage) -> Vec<EarlierVersion> {
-    let mut versions: Vec<EarlierVersion> = Vec::new();
-    for key in storage.keys(Local) {
-        if let Some(earlier) = EarlierVersion::parse(&key) {
-            let index =
-                versions.partition_point(|other| other.replaced_at_ms >= earlier.replaced_at_ms);
-            versions.insert(index, earlier);
+pub struct EarlierVersions {
+    host: Rc<dyn StorageHost>,
+    /// The waiting versions for which local storage had no room.
+    in_memory: RefCell<Vec<ArchiveEntry>>,
+    is_moving: Cell<bool>,
+    has_move_failed: Cell<bool>,
+}
+
+impl EarlierVersions {
+    pub(super) fn new(host: Rc<dyn StorageHost>) -> Rc<EarlierVersions> {
+        Rc::new(EarlierVersions {
+            host,
+            in_memory: RefCell::default(),
+            is_moving: Cell::new(false),
+            has_move_failed: Cell::new(false),
+        })
+    }
+
+    pub(super) fn add(self: &Rc<Self>, item: &Item, replacement: Replacement) {
+        let key = EarlierVersion::new(item, replacement, self.host.unix_time_ms()).key();
+        let value = item.to_value();
+        let waiting_key = format!("{WAITING_PREFIX}{key}");
+        if !self.host.storage().write(Local, &waiting_key, &value) {
+            self.in_memory.borrow_mut().push((key, value));
         }
+        self.move_to_archive();
     }
-    versions
-}
 
-/// Adds a version, and drops the least valuable ones beyond the limits. That may be the new one.
-pub(super) fn keep(storage: &dyn Storage, item: &Item, replacement: Replacement, now_ms: u64) {
-    let value = item.to_value();
-    let new = EarlierVersion {
-        version: item.version,
-        replacement,
-        replaced_at_ms: now_ms,
-        bytes: value.len() as u64,
-    };
-    // A version that has no room by itself must not push out the others first.
-    if new.bytes > TOTAL_BYTES_MAX {
-        return;
+    /// Whether closing the tab would lose a version.
+    pub(super) fn has_unsaved(&self) -> bool {
+        self.has_move_failed.get() && !self.in_memory.borrow().is_empty()
     }
-    let mut all = list(storage);
-    all.insert(0, new);
-    loop {
-        let own_count = all.iter().filter(|old| old.belongs_to(new.version)).count();
-        let bytes: u64 = all.iter().map(|old| old.bytes).sum();
-        let limited_item = (own_count > VERSIONS_PER_ITEM_MAX).then_some(new.version);
-        if limited_item.is_none()
-            && bytes <= TOTAL_BYTES_MAX
-            && storage.write(Local, &new.key(), &value)
-        {
+
+    /// The versions that wait in local storage, each with its key there.
+    fn in_local_storage(&self) -> Vec<(String, ArchiveEntry)> {
+        let storage = self.host.storage();
+        let read = |key: String| {
+            let entry = match key.strip_prefix(WAITING_PREFIX) {
+                Some(rest) => (rest.into(), storage.read(Local, &key)?),
+                None => migrations::earlier_version(storage, &key)
+                    .map(|(earlier, value)| (earlier.key(), value))?,
+            };
+            Some((key, entry))
+        };
+        storage.keys(Local).into_iter().filter_map(read).collect()
+    }
+
+    /// Read this before the archive. A version that moves meanwhile is then in one of the two.
+    fn waiting(&self) -> Vec<ArchiveEntry> {
+        let stored = self.in_local_storage().into_iter().map(|(_, entry)| entry);
+        stored.chain(self.in_memory.borrow().clone()).collect()
+    }
+
+    fn stop_waiting(&self, keys: &BTreeSet<String>) {
+        for (local_key, (key, _)) in self.in_local_storage() {
+            if keys.contains(&key) {
+                self.host.storage().remove(Local, &local_key);
+            }
+        }
+        let mut in_memory = self.in_memory.borrow_mut();
+        in_memory.retain(|(key, _)| !keys.contains(key));
+    }
+
+    pub(super) fn move_to_archive(self: &Rc<Self>) {
+        if self.is_moving.get() {
             return;
         }
-        match least_valuable(&all, limited_item, now_ms).map(|index| all.remove(index)) {
-            Some(dropped) if dropped != new => dropped.remove(storage),
-            _ => return,
+        let entries = self.waiting();
+        if entries.is_empty() {
+            return;
         }
+        self.is_moving.set(true);
+        let keys = BTreeSet::from_iter(entries.iter().map(|(key, _)| key.clone()));
+        let this = Rc::clone(self);
+        let on_done = move |is_written: bool| {
+            this.is_moving.set(false);
+            this.has_move_failed.set(!is_written);
+            if is_written {
+                this.stop_waiting(&keys);
+                this.move_to_archive();
+            }
+        };
+        self.host.archive().write(entries, Box::new(on_done));
     }
-}
 
-/// Makes room for current work. Returns false if no earlier version is left.
-pub(super) fn drop_one(storage: &dyn Storage, now_ms: u64) -> bool {
-    let all = list(storage);
-    let index = least_valuable(&all, None, now_ms);
-    index.inspect(|&index| all[index].remove(storage)).is_some()
-}
-
-/// The index of the version to drop next, among those of one item or of all.
-///
-/// A version stands for the time since its predecessor. Dropping the one with the shortest time for
-/// its age leaves many recent versions, and ever fewer old ones.
-fn least_valuable(all: &[EarlierVersion], item: Option<Version>, now_ms: u64) -> Option<usize> {
-    let value = |&index: &usize| {
-        let earlier = all[index];
-        let is_sibling = |other: &&EarlierVersion| other.belongs_to(earlier.version);
-        let is_large = |other: &&EarlierVersion| other.replacement != Replacement::Edit;
-        let newer_large = all[..index].iter().filter(is_sibling).filter(is_large);
-        let is_preferred = is_large(&&earlier) && newer_large.count() < LARGE_EDITS_KEPT;
-
-        let predecessor = all[index + 1..].iter().find(is_sibling);
-        let start_ms = predecessor.map_or(0, |older| older.replaced_at_ms);
-        let span_ms = earlier.replaced_at_ms.saturating_sub(start_ms);
-        let age_ms = now_ms.saturating_sub(earlier.replaced_at_ms) + 1;
-        (is_preferred, span_ms.saturating_mul(1_000) / age_ms)
-    };
-    let candidates = (0..all.len()).filter(|&i| item.is_none_or(|item| all[i].belongs_to(item)));
-    candidates.min_by_key(value)
-}
-
-/// What the user has typed. The rest of a scripted run comes and goes with each half-typed line.
-fn user_text(item: &Item) -> String {
-    let body = item.body();
-    let scripts = (item.version.kind == Kind::Run).then(|| scripts_of_session(&body));
-    scripts.flatten().unwrap_or(body)
-}
-
-/// The text of each branch: its script as it stands in the editor, or else its whole scenario.
-fn scripts_of_session(json: &str) -> Option<String> {
-    let mut session = JsonValue::parse(json).ok()?.object().ok()?;
-    let current = session.take("current")?.int(0, u64::MAX).ok()?;
-    let mut faulty = session
-        .take("faulty_script")
-        .and_then(|text| text.string().ok());
-    let mut texts = String::new();
-    for branch in session.take("branches")?.list().ok()? {
-        let mut branch = branch.object().ok()?;
-        let is_current = branch.take("id")?.int(0, u64::MAX).ok()? == current;
-        let scenario = branch.take("scenario")?.string().ok()?;
-        let script = faulty
-            .take_if(|_| is_current)
-            .or_else(|| text_field(&scenario, "script"));
-        texts += &script.unwrap_or(scenario);
-        texts.push('\n');
+    fn all_keys(&self, on_done: impl FnOnce(BTreeSet<String>) + 'static) {
+        let mut keys = BTreeSet::from_iter(self.waiting().into_iter().map(|(key, _)| key));
+        self.host.archive().keys(Box::new(move |archived| {
+            keys.extend(archived.unwrap_or_default());
+            on_done(keys);
+        }));
     }
-    Some(texts)
-}
 
-/// About how many sequences of three words `old` has that `new` lacks. Numbers do not count, since
-/// any edit of a run shifts its times.
-fn removed_phrases(old: &str, new: &str) -> u32 {
-    const BUCKETS: usize = 4_096;
-    let mut surplus = vec![0_i32; BUCKETS];
-    for (text, change) in [(old, 1), (new, -1)] {
-        let words = text.split(|c: char| !c.is_alphanumeric());
-        let mut phrase = [0; 3];
-        for word in words.filter(|word| word.contains(char::is_alphabetic)) {
-            phrase = [phrase[1], phrase[2], xxh64(word.as_bytes(), 0)];
-            let hash = phrase[0].rotate_left(2) ^ phrase[1].rotate_left(1) ^ phrase[2];
-            surplus[hash as usize % BUCKETS] += change;
+    /// The versions of all items, newest first.
+    pub fn list(&self, on_done: Reply<Vec<EarlierVersion>>) {
+        self.all_keys(|keys| {
+            let mut versions = Vec::from_iter(keys.iter().filter_map(|k| EarlierVersion::parse(k)));
+            sort_by_key(&mut versions, |earlier| Reverse(earlier.replaced_at_ms));
+            // After an undo, the same text is replaced again.
+            let mut seen = BTreeSet::new();
+            versions.retain(|earlier| seen.insert(earlier.version.to_string()));
+            on_done(versions);
+        });
+    }
+
+    /// `None` if it has been erased.
+    pub fn read(&self, earlier: &EarlierVersion, on_done: Reply<Option<Item>>) {
+        let wanted = earlier.key();
+        if let Some((_, value)) = self.waiting().iter().find(|(key, _)| *key == wanted) {
+            return on_done(Item::parse(value));
         }
+        let parse = |entries: Option<Vec<ArchiveEntry>>| Item::parse(&entries?.first()?.1);
+        let on_read = Box::new(move |entries| on_done(parse(entries)));
+        self.host.archive().read(Some(wanted), on_read);
     }
-    surplus
-        .iter()
-        .map(|count| count.max(&0).unsigned_abs())
-        .sum()
+
+    /// Also says whether the archive could be read.
+    pub(super) fn read_all(&self, on_done: impl FnOnce(Vec<ArchiveEntry>, bool) + 'static) {
+        let waiting = self.waiting();
+        let on_read = move |archived: Option<Vec<ArchiveEntry>>| {
+            let is_complete = archived.is_some();
+            on_done(
+                [archived.unwrap_or_default(), waiting].concat(),
+                is_complete,
+            );
+        };
+        self.host.archive().read(None, Box::new(on_read));
+    }
+
+    /// Removes all earlier versions of the item that has this version.
+    pub(crate) fn erase(self: &Rc<Self>, version: Version, on_done: Reply<bool>) {
+        let this = Rc::clone(self);
+        self.all_keys(move |mut keys| {
+            keys.retain(|key| {
+                EarlierVersion::parse(key).is_some_and(|old| old.version.item() == version.item())
+            });
+            this.stop_waiting(&keys);
+            this.host.archive().remove(Vec::from_iter(keys), on_done);
+        });
+    }
 }

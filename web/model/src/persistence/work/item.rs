@@ -17,12 +17,14 @@ pub(crate) fn hash(text: &str) -> u64 {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, EnumString, IntoStaticStr)]
 #[strum(serialize_all = "lowercase")]
 pub enum Kind {
-    /// With its branches, its view and any script that has an error.
+    /// With its branches and its view.
     Run,
     Program,
     Experiment,
     Report,
     Sheet,
+    /// The answers to an exercise.
+    Exercise,
     /// The progress in a guide or an assignment.
     Answers,
     /// A guide that is too long for the address.
@@ -56,6 +58,11 @@ impl Version {
             id: u64::from_str_radix(id, 16).ok()?,
             revision: u64::from_str_radix(revision, 16).ok()?,
         })
+    }
+
+    /// The same for all revisions of an item.
+    pub fn item(self) -> (&'static str, u64) {
+        (self.kind.id(), self.id)
     }
 
     pub(super) fn key(self) -> String {
@@ -153,7 +160,7 @@ impl Item {
         self.is_packed && unpack(&self.body).is_none()
     }
 
-    pub(super) fn to_value(&self) -> String {
+    pub(crate) fn to_value(&self) -> String {
         let needs_packing = !self.is_packed && self.body.len() < UNPACKED_BYTES_MAX;
         let mut header = JsonObject::new();
         header
@@ -175,7 +182,7 @@ impl Item {
         }
     }
 
-    pub(super) fn parse(value: &str) -> Option<Item> {
+    pub(crate) fn parse(value: &str) -> Option<Item> {
         let (header, body) = value.split_once('\n')?;
         Item::from_parts(header, body).ok()
     }

@@ -17,7 +17,7 @@ pub type BranchId = u32;
 
 /// A name must fit in the bottom bar and on one line of the tree.
 pub const NAME_CHARS_MAX: usize = 60;
-const MAIN_BRANCH_NAME: &str = "main";
+pub(super) const MAIN_BRANCH_NAME: &str = "main";
 
 /// The run to compare with.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -56,7 +56,7 @@ pub struct BranchTree {
     pub builtin_id: Option<&'static str>,
     /// The scenario as opened, without the user's actions.
     pub original_scenario: Rc<Scenario>,
-    /// Shared with the undo steps, so that undoing “open” never saves one run over another.
+    /// Shared with the undo steps. Undoing a reset or a detour leads back to another item.
     pub(crate) work: Rc<WorkLink>,
 }
 

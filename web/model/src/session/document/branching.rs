@@ -322,6 +322,17 @@ impl Session {
         Some(self.restore_undo_step(step))
     }
 
+    /// Undoes what the last keystroke in a field has changed, and leaves nothing to redo.
+    pub(crate) fn take_back_keystroke(&mut self) {
+        if let Some(step) = self.document.undo_history.take_keystroke() {
+            let was_live = self.stays_live();
+            self.restore_undo_step(step);
+            if was_live {
+                self.resume_live();
+            }
+        }
+    }
+
     /// Returns the step's label.
     pub(in crate::session) fn restore_undo_step(&mut self, step: UndoStep) -> String {
         let is_other_scenario = self.document.tree.original_scenario != step.tree.original_scenario;

@@ -1,5 +1,6 @@
 //! Edits what a run is made from: its settings, script, drawing, program and steps.
 
+use super::branch_tree::MAIN_BRANCH_NAME;
 use super::drawing::Drawing;
 use super::planned_actions::{rebase, with_stable_references};
 use super::rebuild::Rebuild;
@@ -262,6 +263,9 @@ impl Session {
 
     pub(crate) fn set_replacements(&mut self, replacements: &Replacements) {
         let mut scenario = self.run().scenario().clone();
+        if scenario.replacements() == *replacements {
+            return;
+        }
         scenario.set_replacements(replacements);
         self.push_undo_step("change the figure’s words".into());
         self.store_texts(scenario);
@@ -376,4 +380,13 @@ fn fork_for_edit(tree: &mut BranchTree) {
         .rev()
         .skip(EDIT_BRANCHES_MAX - 1)
         .for_each(|(_, id)| tree.remove(*id));
+}
+
+impl BranchTree {
+    /// Whether there is a branch besides the first that no edit of the program has made.
+    pub(crate) fn has_own_branches(&self) -> bool {
+        let is_automatic =
+            |name: &str| name == MAIN_BRANCH_NAME || name.starts_with(EDIT_BRANCH_PREFIX);
+        self.branches().iter().any(|b| !is_automatic(&b.name))
+    }
 }

@@ -92,9 +92,12 @@ pub(super) fn recompiled(labs: Labs, scenario: Scenario) -> (Scenario, Vec<Strin
     let edited = scenario
         .last_script()
         .and_then(|_| edit::compile_possible(labs, &scenario).ok());
-    edited.map_or((scenario, Vec::new()), |edited| {
-        (edited.compiled.scenario, edited.dropped)
-    })
+    let Some(edited) = edited else {
+        return (scenario, Vec::new());
+    };
+    let mut compiled = edited.compiled.scenario;
+    compiled.set_faulty_script(scenario.faulty_script().map(String::from));
+    (compiled, edited.dropped)
 }
 
 /// The command at a byte of the script, or else the last one on its line.

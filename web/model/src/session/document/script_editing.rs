@@ -98,17 +98,56 @@ impl Session {
         self.viewer().start_long_seek(at_us as f64);
     }
 
-    /// Shows the run of a text that the user has typed. Typing without another change in between is
-    /// one undo step.
-    pub(crate) fn set_typed_script(&mut self, compiled: CompiledScript) {
-        if !self.is_ended_by_script()
-            || self.document.undo_history.undo_label() != Some(TYPING_UNDO_LABEL)
-        {
+    /// The text in the Script panel.
+    pub fn typed_script(&self) -> String {
+        let scenario = self.run().scenario();
+        let typed = scenario.faulty_script().or(scenario.mermaid());
+        typed.map_or_else(|| self.script_text(), String::from)
+    }
+
+    /// Typing without another change in between is one undo step.
+    fn before_typing(&mut self) {
+        let has_typed =
+            self.is_ended_by_script() || self.run().scenario().faulty_script().is_some();
+        if !has_typed || self.document.undo_history.undo_label() != Some(TYPING_UNDO_LABEL) {
             self.push_undo_step(TYPING_UNDO_LABEL.into());
         }
+    }
+
+    /// Shows the run of a text that the user has typed.
+    pub(crate) fn set_typed_script(&mut self, text: String, compiled: CompiledScript) {
+        self.before_typing();
+        let mermaid = (compiled.text() != text).then_some(text);
         let until_us = compiled.scenario.until_us;
         self.load_script(compiled, until_us);
+        self.annotate(|scenario| {
+            scenario.set_faulty_script(None);
+            scenario.set_mermaid(mermaid);
+        });
         self.view.forget_direction();
+    }
+
+    /// Keeps a text that gives no run. The run stays that of the last text that did.
+    pub(crate) fn set_faulty_script(&mut self, text: String) {
+        self.before_typing();
+        self.annotate(|scenario| scenario.set_faulty_script(Some(text)));
+    }
+
+    /// Goes back to the last text that compiled, or from Mermaid to its translation.
+    pub(crate) fn discard_typed_script(&mut self) {
+        self.push_undo_step("discard the text".into());
+        self.annotate(|scenario| match scenario.faulty_script() {
+            Some(_) => scenario.set_faulty_script(None),
+            None => scenario.set_mermaid(None),
+        });
+    }
+
+    /// Makes a change that affects neither the run nor its picture.
+    fn annotate(&mut self, change: impl FnOnce(&mut Scenario)) {
+        let mut scenario = self.run().scenario().clone();
+        change(&mut scenario);
+        self.document.run.set_steps(scenario.steps);
+        self.document.store_run_in_branch();
     }
 
     /// Rows only have an order, so the events then move to their places in it.
@@ -230,10 +269,7 @@ impl Session {
             return self.insert_command(command, label, insertion);
         }
         self.apply_actions(actions, label);
-        let mut scenario = self.run().scenario().clone();
-        add_leader_action_time(&mut scenario, now_us);
-        self.document.run.set_steps(scenario.steps);
-        self.document.store_run_in_branch();
+        self.annotate(|scenario| add_leader_action_time(scenario, now_us));
     }
 
     /// Adds the user's actions to the run's script. Returns false if they are to be applied to the

@@ -40,6 +40,10 @@ pub struct UndoHistory {
     redo: Vec<UndoStep>,
     /// The last change, if that was an edit of the steps.
     pub(super) step_edit: Option<StepEdit>,
+    /// Whether the last step is that of a keystroke, which the next one replaces.
+    is_typing: bool,
+    /// The number of steps that have ever been added.
+    push_count: u32,
 }
 
 impl UndoHistory {
@@ -56,12 +60,28 @@ impl UndoHistory {
     pub(in crate::session) fn push(&mut self, step: UndoStep) {
         self.redo.clear();
         self.step_edit = None;
+        self.is_typing = false;
+        self.push_count += 1;
         self.undo.push(step);
         while self.undo.len() > UNDO_STEPS_MAX
             || self.undo.iter().map(UndoStep::action_count).sum::<usize>() > UNDO_ACTIONS_MAX
         {
             self.undo.remove(0);
         }
+    }
+
+    pub(crate) fn push_count(&self) -> u32 {
+        self.push_count
+    }
+
+    pub(crate) fn set_typing(&mut self, is_typing: bool) {
+        self.is_typing = is_typing;
+    }
+
+    /// Removes the step of the last keystroke, if that has changed anything.
+    pub(super) fn take_keystroke(&mut self) -> Option<UndoStep> {
+        let is_typing = std::mem::take(&mut self.is_typing);
+        is_typing.then(|| self.undo.pop())?
     }
 
     /// Adds a guide's change to the last step, if that is a guide's too. Returns whether it is.
@@ -76,6 +96,7 @@ impl UndoHistory {
     /// Returns the step to restore, and keeps `present` for redo.
     pub(in crate::session) fn undo(&mut self, present: UndoStep) -> Option<UndoStep> {
         self.step_edit = None;
+        self.is_typing = false;
         exchange(&mut self.undo, &mut self.redo, present)
     }
 

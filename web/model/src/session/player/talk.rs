@@ -2,7 +2,7 @@
 //! after a detour.
 
 use crate::session::document::undo::UndoStep;
-use crate::session::{Player, Session, WorkLink};
+use crate::session::{Player, SavedSession, Session, WorkLink};
 use lightcone_scenario::Scenario;
 use lightcone_trace::{Action, ActionTime, PlannedAction};
 use std::rc::Rc;
@@ -120,6 +120,24 @@ impl Session {
             };
             self.document.set_work_link(Rc::new(link));
         }
+    }
+
+    /// Where the speaker has left the talk, during a detour.
+    pub(crate) fn saved_talk(&self) -> Option<SavedSession> {
+        let bookmark = &self.detour()?.bookmark;
+        Some(SavedSession {
+            hash: String::new(),
+            tree: bookmark.tree.clone(),
+            at_us: bookmark.at_us as u64,
+            position: bookmark.position,
+            view_settings: bookmark.view_settings.clone(),
+            compared: None,
+        })
+    }
+
+    /// Takes the open run as a detour from this talk.
+    pub(crate) fn resume_detour(&mut self, talk: SavedSession) {
+        self.player.talk = Some(Session::from_saved(self.labs(), talk).talk_at_cursor());
     }
 
     pub fn is_on_detour(&self) -> bool {

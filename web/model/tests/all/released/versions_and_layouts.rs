@@ -1,11 +1,11 @@
 //! What users have from release 5c618027.
 
 use super::{assert_same_run, expected, finish_loading, fixture, open};
-use crate::helpers::saved;
+use crate::helpers::{earlier_versions, saved};
 use crate::tab::Tab;
 use lightcone_model::features::start::WorkCommand;
 use lightcone_model::page::panel_layout::{PanelSlot, SplitterEdge};
-use lightcone_model::persistence::work::Kind;
+use lightcone_model::persistence::work::{EarlierVersion, Kind};
 use serde_json::{Value, json};
 
 const VERSIONS: &str = "5c618027/versions.storage.json";
@@ -34,10 +34,10 @@ fn a_link_of_the_third_edition_opens_its_experiment() {
 
 /// Restores each earlier version in a browser of its own.
 fn restored_versions() -> Value {
-    let versions = open(VERSIONS).page.work.earlier_versions();
-    let restore = |(version, _)| {
+    let versions = earlier_versions(&open(VERSIONS));
+    let restore = |(version, _): (EarlierVersion, _)| {
         let mut tab = open(VERSIONS);
-        tab.run(WorkCommand::OpenEarlier(version).into());
+        tab.run(WorkCommand::OpenEarlier(version.clone()).into());
         finish_loading(&mut tab);
         let script = tab.session().script_text();
         json!({"replacement": <&str>::from(version.replacement), "script": script})

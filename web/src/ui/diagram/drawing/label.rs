@@ -1,6 +1,7 @@
 //! The field on an arrow in which the user types the message's text.
 
 use crate::platform;
+use crate::ui::controls::{FieldEdit, TextField};
 use lightcone_diagram::scene::Point;
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::page::command::Command;
@@ -24,7 +25,7 @@ pub(super) struct Props {
     pub on_close: Callback<()>,
 }
 
-/// Saves the text when it loses the focus.
+/// Closes when it loses the focus.
 #[component]
 pub(super) fn MessageLabelField(
     Props {
@@ -33,41 +34,24 @@ pub(super) fn MessageLabelField(
         on_close,
     }: &Props,
 ) -> Html {
-    let field = use_node_ref();
-    use_effect_with((label.clone(), field.clone()), |(label, field)| {
-        if let Some(field) = field.cast::<HtmlInputElement>() {
-            field.set_value(&label.text);
-            let _ = field.focus();
-            field.select();
-        }
-    });
-    let delete = Command::Draw(DrawCommand::Delete(label.send_point));
-    let onblur = {
-        let label = label.clone();
-        let on_command = on_command.clone();
-        let on_close = on_close.clone();
-        move |e: FocusEvent| {
-            let text = e.target_unchecked_into::<HtmlInputElement>().value();
-            if text != label.text {
-                on_command.emit(DrawCommand::Rename(label.send_point, text).into());
-            }
-            on_close.emit(());
-        }
-    };
+    let send_point = label.send_point;
+    let delete = Command::Draw(DrawCommand::Delete(send_point));
+    let on_edit = on_command
+        .reform(move |edit: FieldEdit| edit.command(|text| DrawCommand::Rename(send_point, text)));
     let onkeydown = {
         let text = label.text.clone();
         let on_command = on_command.clone();
         let delete = delete.clone();
         move |e: KeyboardEvent| {
-            let field: HtmlInputElement = e.target_unchecked_into();
             // Until the user types or moves the caret, keys apply to the arrow.
-            let untouched =
-                field.value() == text && field.selection_start() != field.selection_end();
+            let is_untouched = e
+                .target_dyn_into::<HtmlInputElement>()
+                .is_some_and(|field| {
+                    field.value() == text && field.selection_start() != field.selection_end()
+                });
             match e.key().as_str() {
-                "Enter" if !e.is_composing() => {}
-                "Escape" => field.set_value(&text),
-                "Delete" if untouched => on_command.emit(delete.clone()),
-                "z" if untouched && (e.ctrl_key() || e.meta_key()) => {
+                "Delete" if is_untouched => on_command.emit(delete.clone()),
+                "z" if is_untouched && (e.ctrl_key() || e.meta_key()) => {
                     on_command.emit(BranchCommand::Undo.into())
                 }
                 _ => return,
@@ -81,15 +65,17 @@ pub(super) fn MessageLabelField(
         delete.clone()
     });
     html! {
-        <div class="arrow-label" style={format!("--x:{}px;top:{}px", label.at.0, label.at.1)}>
-            <input
-                type="text"
-                ref={field}
-                aria-label="Message text"
-                autocomplete="off"
-                autocapitalize="off"
-                {onblur}
-                {onkeydown}
+        <div
+            class="arrow-label"
+            style={format!("--x:{}px;top:{}px", label.at.0, label.at.1)}
+            onfocusout={on_close.reform(drop)}
+            {onkeydown}
+        >
+            <TextField
+                name="Message text"
+                value={label.text.clone()}
+                {on_edit}
+                on_done={Callback::from(|()| platform::focus_selector("#diagram"))}
             />
             // Taking the focus would close the field before the click arrives.
             if label.can_delete {

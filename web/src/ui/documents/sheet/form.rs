@@ -1,7 +1,7 @@
 //! The form for a sheet's heading, tasks and names.
 
 use super::{CLASS_LIST, FileKind, Msg, SHEET_FILE};
-use crate::ui::controls::{TextInput, checkbox, is_checked, picked_files};
+use crate::ui::controls::{TextField, checkbox, is_checked, picked_files};
 use crate::ui::documents::{button, select_field, text_area_field, text_input_field};
 use lightcone_base::format::{capitalised, pluralize};
 use lightcone_exercises::Level;
@@ -312,11 +312,11 @@ fn render_task(spec: &SheetSpec, i: usize, model: &Model, on_message: &Callback<
                 ) }
                 <label>
                     { "Points" }
-                    <TextInput
+                    <TextField
                         name="Points"
                         input_type="number"
                         value={task.points.to_string()}
-                        on_commit={points}
+                        on_input={points}
                     />
                 </label>
             </div>

@@ -1,7 +1,7 @@
 //! The dialog that puts another run beside the current one.
 
 use super::FormDialog;
-use crate::ui::controls::{ControlProps, event_value, select_option};
+use crate::ui::controls::{ControlProps, FieldEdit, event_value, select_option};
 use crate::ui::forms::field::SettingInput;
 use lightcone_base::format::identifier_to_words;
 use lightcone_base::json::{InputError, JsonValue, millis_text, quote};
@@ -175,7 +175,8 @@ fn render_value_rows(
                 lab={scenario.lab.spec()}
                 {param}
                 {value}
-                {on_change}
+                on_change={on_change.reform(|edit: FieldEdit| edit.text)}
+                is_transient=true
                 label="Other run"
             />
         </>

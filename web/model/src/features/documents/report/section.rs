@@ -1,9 +1,9 @@
 //! What a report stores of a run or an experiment.
 
 use super::SavedPicture;
-use super::migrations::{is_private, is_private_link};
 use crate::page::parts::Part;
 use crate::page::platform::Platform;
+use crate::persistence::migrations::reports::{is_private, is_private_link};
 use crate::persistence::share_link::WRITTEN_CHARS_MAX;
 use crate::session::Session;
 use crate::session::links::{AXIS_NAMES, CLOCK_LABEL_NAMES, DETAIL_NAMES, name_of, parse_name};

@@ -13,6 +13,13 @@ const PLACEHOLDER_SCREEN_SIZE: (f32, f32) = (1.0, 1.0);
 /// zoomed to it.
 #[split_point("tools")]
 pub fn printable_figure_html(s: &Session, base_url: &str) -> String {
+    let scenario = s.run().scenario();
+    if let Some(Err(error)) = scenario.faulty_script().map(|text| s.compile_edit(text)) {
+        return format!(
+            "<p>Line {} of the script has an error. Correct it, and print again.</p>",
+            error.line
+        );
+    }
     let range = if s.view.viewport.follows_cursor() {
         ExportRange::Highlights
     } else {

@@ -1,6 +1,7 @@
 //! Keeps the answers to a guide in the store, and merges those of other tabs.
 
 use crate::features::guide::{GuidePlayer, GuideResults, GuideSource, absolute_path};
+use crate::persistence::migrations;
 use crate::persistence::work::{Item, Kind, Version, WorkStore, hash};
 use lightcone_guides::Guide;
 use lightcone_split::split_point;
@@ -114,10 +115,9 @@ fn answers_to_earlier_text(work: &WorkStore, guide: &Guide) -> Option<Item> {
         return None;
     }
     let mut answers = work.items(Some(Kind::Answers)).into_iter();
-    let released_key = format!("lightcone.assignment.{}", guide.id);
     answers
         .find(|item| item.alias == hash(&guide.id))
-        .or_else(|| work.released_note(&released_key))
+        .or_else(|| migrations::assignment_answers(work, &guide.id))
 }
 
 /// Takes up what other tabs have saved, and saves the result if it is new.

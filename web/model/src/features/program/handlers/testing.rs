@@ -133,8 +133,10 @@ pub(super) fn open_failure(page: &mut Page, index: usize) {
             .handle_view_command(ViewCommand::Select(Some(violation.id)));
     }
     page.notices.dismiss();
-    page.write_url_and_save();
-    page.replace_session(session, "open a failing run".into());
+    // Its program is the one in the editor, whose next edit must not start another item.
+    let program = page.store.read().document.tree().work.program.get();
+    session.document.tree().work.program.set(program);
+    page.open_in_new_history_entry(session);
     page.open_tool(None);
     page.scroll_to_diagram();
 }

@@ -1,5 +1,6 @@
 //! The branches, cursor and view, as stored for a reload. The format is private to the page.
 
+use crate::persistence::migrations;
 use crate::persistence::saved_file::parse_saved_object;
 use crate::persistence::work::{Version, hash};
 use crate::session::{Branch, BranchId, BranchTree, CompareTarget};
@@ -7,7 +8,7 @@ use lightcone_base::json::{InputError, JsonObject, JsonValue, list};
 use lightcone_scenario::{Labs, Scenario};
 use lightcone_spec::LabSpec;
 use lightcone_split::split_point;
-use std::cell::{Cell, RefCell};
+use std::cell::Cell;
 use std::rc::Rc;
 
 const FORMAT: &str = "lightcone-tree/1";
@@ -17,14 +18,25 @@ const CORRECT_PROTOCOL: &str = "sound";
 const ID_MAX: u64 = u32::MAX as u64 - 2;
 
 /// Ties a run to its item in the store.
-#[derive(Debug, Default, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct WorkLink {
     /// The revision that the next save replaces.
     pub version: Cell<Option<Version>>,
-    /// The text in the Script panel, while it has an error.
-    pub faulty_script: RefCell<Option<String>>,
+    /// The same for the text of the run's program.
+    pub program: Cell<Option<Version>>,
+    /// Another item's revision that has the same content, which makes saving needless.
+    pub twin: Cell<Option<Version>>,
     /// The revision of the link that the run came from, until the user changes the run.
     pub viewed_revision: Cell<Option<u64>>,
+}
+
+impl WorkLink {
+    pub(crate) fn assign(&self, other: &WorkLink) {
+        self.version.set(other.version.get());
+        self.program.set(other.program.get());
+        self.twin.set(other.twin.get());
+        self.viewed_revision.set(other.viewed_revision.get());
+    }
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -45,13 +57,7 @@ pub struct SavedSession {
 impl SavedSession {
     /// A hash of what the user has made, however far it has been played.
     pub(crate) fn revision(&self) -> u64 {
-        let mut text = self
-            .tree
-            .work
-            .faulty_script
-            .borrow()
-            .clone()
-            .unwrap_or_default();
+        let mut text = String::new();
         for branch in &self.tree.branches {
             let scenario = Scenario {
                 until_us: 0,
@@ -85,11 +91,15 @@ impl SavedSession {
         o.int("at_us", self.at_us)
             .int("position", self.position)
             .int("current", self.tree.current);
-        if let Some(version) = version {
-            o.text("work", &version.to_string());
-        }
-        if let Some(text) = &*self.tree.work.faulty_script.borrow() {
-            o.text("faulty_script", text);
+        let link = &self.tree.work;
+        for (key, version) in [
+            ("work", version),
+            ("program", link.program.get()),
+            ("twin", link.twin.get()),
+        ] {
+            if let Some(version) = version {
+                o.text(key, &version.to_string());
+            }
         }
         if let Some(revision) = self.tree.work.viewed_revision.get() {
             o.int("viewed", revision);
@@ -129,7 +139,12 @@ impl SavedSession {
             view_settings.push((key, value));
         }
         let branches_json = o.need("branches")?;
-        let branches = read_branches(labs, &branches_json)?;
+        let mut branches = read_branches(labs, &branches_json)?;
+        if let Some(text) = migrations::take_faulty_script(&mut o)
+            && let Some(branch) = branches.iter_mut().find(|branch| branch.id == current)
+        {
+            Rc::make_mut(&mut branch.scenario).set_faulty_script(Some(text));
+        }
         let has_branch = |id| branches.iter().any(|b| b.id == id);
         if !has_branch(current)
             || branches
@@ -145,13 +160,14 @@ impl SavedSession {
             .take("compared")
             .map(|doc| read_compared(&doc, spec))
             .transpose()?;
-        let [version, faulty_script] =
-            ["work", "faulty_script"].map(|key| o.take(key)?.string().ok());
+        let [version, program, twin] =
+            ["work", "program", "twin"].map(|key| Version::parse(&o.take(key)?.string().ok()?));
         let viewed = o.take("viewed").and_then(|doc| doc.int(0, u64::MAX).ok());
         let work = WorkLink {
             viewed_revision: viewed.into(),
-            version: version.as_deref().and_then(Version::parse).into(),
-            faulty_script: faulty_script.into(),
+            version: version.into(),
+            program: program.into(),
+            twin: twin.into(),
         };
         let tree = BranchTree {
             work: Rc::new(work),

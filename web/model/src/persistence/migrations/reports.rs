@@ -7,7 +7,7 @@ use lightcone_scenario::{Labs, PROGRAM_KEY, TESTS_KEY};
 use serde_json::Value;
 
 /// Whether a scenario has speaker notes, tests or the user's own program.
-pub(super) fn is_private(json: &str) -> bool {
+pub(crate) fn is_private(json: &str) -> bool {
     let scenario: Value = serde_json::from_str(json).unwrap_or_default();
     let setup = &scenario["setup"];
     let is_own = |source| Edition::with_source(source).is_none();
@@ -17,6 +17,6 @@ pub(super) fn is_private(json: &str) -> bool {
         || steps.any(|step| step["notes"].is_string())
 }
 
-pub(super) fn is_private_link(labs: Labs, fragment: &str) -> bool {
+pub(crate) fn is_private_link(labs: Labs, fragment: &str) -> bool {
     matches!(Link::parse(labs, fragment).target, LinkTarget::Run(json) if is_private(&json))
 }

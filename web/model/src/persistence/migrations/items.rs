@@ -1,17 +1,17 @@
-//! Reads the work that released pages have stored, as items.
+//! Migrations 1 to 3 of the work that had keys of its own. It is read as items.
 //!
-//! Nothing is moved in advance, so there is no migration to interrupt. An entry is removed when a
-//! save replaces it. If an old page has changed it meanwhile, it has another revision, and stays.
+//! An entry is removed when a save replaces it. If an old page has changed it meanwhile, it has
+//! another revision, and stays.
 
-use super::{Item, Kind, Version, hash, text_field};
 use crate::persistence::share_link::{holds_run, lab_id_in_json};
 use crate::persistence::storage::Storage;
 use crate::persistence::storage::StorageArea::{Local, Session};
+use crate::persistence::work::{Item, Kind, Version, hash, text_field};
 use lightcone_base::json::{InputError, JsonValue, list};
 use serde_json::value::RawValue;
 
 /// The only run of the releases that had no list.
-const LAST_RUN_KEY: &str = "lightcone.run";
+pub(super) const LAST_RUN_KEY: &str = "lightcone.run";
 const RUN_LIST_KEY: &str = "lightcone.recent";
 /// The run's checksum follows, which is now its id.
 const RUN_PREFIX: &str = "lightcone.recent.";
@@ -52,7 +52,7 @@ fn entries<'a>(key: &str, value: &'a str) -> Vec<&'a str> {
 }
 
 /// In the order of the storage, with repetitions.
-pub(super) fn items(storage: &dyn Storage, wanted: Option<Kind>) -> Vec<Item> {
+pub(in crate::persistence) fn items(storage: &dyn Storage, wanted: Option<Kind>) -> Vec<Item> {
     let has_run_list = storage.read(Local, RUN_LIST_KEY).is_some();
     let mut items: Vec<Item> = Vec::new();
     for area in [Session, Local] {
@@ -79,7 +79,7 @@ fn read(key: &str, entry: &str) -> Option<Item> {
         Kind::Program => Item::program(&JsonValue::parse(entry).ok()?.string().ok()?),
         Kind::Experiment => Item::new(kind, "Your last experiment", entry),
         Kind::Report | Kind::Sheet => Item::document(kind, entry),
-        Kind::Guide | Kind::Challenges | Kind::Note => Item::new(kind, "", entry),
+        Kind::Exercise | Kind::Guide | Kind::Challenges | Kind::Note => Item::new(kind, "", entry),
     };
     item.version.id = hash(if kind == Kind::Program { entry } else { key });
     // Parsing a report would make the first download larger.
@@ -135,9 +135,7 @@ fn read_answers(guide: &str, text: &str) -> Item {
     item
 }
 
-/// Removes a revision, and returns it if it was there.
-pub(super) fn take(storage: &dyn Storage, version: Version) -> Option<Item> {
-    let mut taken = None;
+pub(in crate::persistence) fn remove(storage: &dyn Storage, version: Version) {
     for area in [Session, Local] {
         for key in storage.keys(area) {
             let is_other_run = key
@@ -150,10 +148,7 @@ pub(super) fn take(storage: &dyn Storage, version: Version) -> Option<Item> {
             let value = storage.read(area, &key).unwrap_or_default();
             let mut kept = entries(&key, &value);
             let count = kept.len();
-            kept.retain(|entry| {
-                let item = read(&key, entry).filter(|item| item.version == version);
-                item.map(|item| taken = Some(item)).is_none()
-            });
+            kept.retain(|entry| read(&key, entry).is_none_or(|item| item.version != version));
             if kept.len() == count {
                 continue;
             }
@@ -165,12 +160,11 @@ pub(super) fn take(storage: &dyn Storage, version: Version) -> Option<Item> {
             }
         }
     }
-    taken
 }
 
 /// Makes room, and returns whether it could. The run stays under its key, so that this is a single
 /// write, and needs no free space.
-pub(super) fn compress_one_run(storage: &dyn Storage) -> bool {
+pub(in crate::persistence) fn compress_one_run(storage: &dyn Storage) -> bool {
     for key in storage.keys(Local) {
         if key.starts_with(RUN_PREFIX)
             && let Some(value) = storage.read(Local, &key)

@@ -1,0 +1,80 @@
+//! What users have from release 0113c974.
+
+use super::{
+    assert_same_run, expected, finish_loading, fixture, open, parse, restarted_browser, text,
+};
+use crate::helpers::{earlier_versions, saved};
+use crate::reports::editor;
+use crate::tab::Tab;
+use lightcone_model::features::script;
+use lightcone_model::features::start::WorkCommand;
+use lightcone_model::persistence::storage::{Storage, StorageArea};
+use lightcone_model::persistence::work::Kind;
+
+const STORAGE: &str = "0113c974/work.storage.json";
+
+#[test]
+fn links_of_the_fourth_edition_give_the_same_runs() {
+    for file in ["ack.link", "addresses.link", "interest.link"] {
+        let name = format!("0113c974/{file}");
+        assert_same_run(&mut open(&name), &name);
+    }
+}
+
+#[test]
+fn a_script_with_an_error_and_a_report_with_a_picture_open_whole() {
+    let expected = expected(STORAGE);
+    for name in [STORAGE, "0113c974/lightcone-work.json"] {
+        let mut tab = open(name);
+        let [run, report] =
+            [Kind::Run, Kind::Report].map(|kind| saved(&tab.browser, kind).remove(0));
+        tab.run(WorkCommand::Open(run.version).into());
+        finish_loading(&mut tab);
+        let view = script::view(&tab.page).unwrap();
+        assert_eq!(
+            (view.text.as_str(), view.error.unwrap().line),
+            (text(&expected["script"]), 3)
+        );
+
+        tab.run(WorkCommand::Open(report.version).into());
+        assert_eq!(
+            editor(&tab).draft.sections[0].input.caption,
+            expected["caption"]
+        );
+        let pages = editor(&tab).document().unwrap().pages();
+        assert!(
+            format!("{pages:?}").contains("milk"),
+            "the picture has its labels"
+        );
+    }
+}
+
+#[test]
+fn no_version_is_lost_if_the_tab_closes_or_an_old_tab_writes_meanwhile() {
+    let stored = parse(&fixture(STORAGE));
+    let entries = stored["local"].as_object().unwrap().iter();
+    let earlier = Vec::from_iter(entries.filter(|(key, _)| key.starts_with("lightcone.earlier.")));
+    let (late_key, late_value) = earlier[0];
+
+    let browser = restarted_browser(STORAGE);
+    Storage::remove(&browser, StorageArea::Local, late_key);
+    browser.device.borrow_mut().has_archive = false;
+    let mut tab = Tab::open_in(browser, "");
+    tab.browser.device.borrow_mut().has_archive = true;
+    // This asks the archive to take the versions, and closes before it has answered.
+    tab.close_and_open("");
+    assert!(Storage::write(
+        &*tab.browser,
+        StorageArea::Local,
+        late_key,
+        text(late_value)
+    ));
+    tab.close_and_open("");
+
+    assert_eq!(earlier_versions(&tab).len(), earlier.len());
+    let keys = Storage::keys(&*tab.browser, StorageArea::Local);
+    assert!(
+        keys.iter()
+            .all(|key| !key.starts_with("lightcone.earlier."))
+    );
+}
