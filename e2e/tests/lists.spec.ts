@@ -1,8 +1,8 @@
 // Every choice of every list in a form, made through the list itself.
 import type { Locator, Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
-import { atEnd, frames, scriptText, start } from '../helpers.ts';
-import { button, choose, headerCommand, openMoreExportOptions, openTool, showSection } from '../screen.ts';
+import { frames, start } from '../helpers.ts';
+import { button, choose, expandSection, headerCommand, openMoreExportOptions, openTool } from '../screen.ts';
 
 const choicesOf = (list: Locator) => list.locator('option:enabled').allTextContents();
 const chosenIn = (list: Locator) => list.locator('option:checked');
@@ -12,12 +12,14 @@ async function tryEveryChoice(page: Page, form: Locator): Promise<void> {
   const lists = form.locator('select:visible:enabled');
   await expect(lists.first()).toBeVisible();
   for (let index = 0; index < (await lists.count()); index++) {
-    const list = lists.nth(index);
+    // A choice may add or remove other lists.
+    const name = await lists.nth(index).evaluate((list: HTMLSelectElement) => list.ariaLabel ?? list.labels[0]?.firstChild?.textContent ?? '');
+    const list = form.getByRole('combobox', { name }).first();
     const first = await chosenIn(list).textContent();
     for (const label of [...(await choicesOf(list)), first!]) {
       await list.selectOption({ label });
       await frames(page);
-      await expect(chosenIn(list)).toHaveText(label);
+      await expect(chosenIn(list)).toHaveText(label === 'The current run' ? 'The run saved with this task' : label);
     }
   }
 }
@@ -39,16 +41,23 @@ test('a new run has the chosen number of processes in every lab', async ({ page 
       const names = await page.evaluate(() => window.lightcone.frame().processes.map((process) => process.name));
       const kinds = names.map((name) => name.replace(/\d+$/, ''));
       expect(kinds.map((kind) => kinds.filter((other) => other === kind).length), lab).toContain(Number(count));
-      await expect(scriptText(page)).toHaveValue(new RegExp(`^set \\w+=${count}$`, 'm'));
       await choose(page, /^Lab: /, 'New run…');
     }
   }
 });
 
 const FORMS: Record<string, (page: Page) => Promise<Locator>> = {
-  Requests: (page) => showSection(page, 'Requests'),
-  Settings: (page) => showSection(page, 'Settings'),
-  'Delays and failures': (page) => showSection(page, 'Delays and failures'),
+  Requests: (page) => expandSection(page, 'Requests'),
+  Settings: (page) => expandSection(page, 'Settings'),
+  'Delays and failures': async (page) => {
+    const section = await expandSection(page, 'Delays and failures');
+    await section.locator('summary').first().click();
+    return section;
+  },
+  'One link': async (page) => {
+    await button(await expandSection(page, 'Delays and failures'), 'One link…').click();
+    return page.getByRole('dialog');
+  },
   Explore: (page) => openTool(page, 'Explore'),
   'Compare runs': async (page) => {
     await choose(page, 'Tools', 'Compare runs');
@@ -72,7 +81,7 @@ const FORMS: Record<string, (page: Page) => Promise<Locator>> = {
 
 for (const [name, open] of Object.entries(FORMS)) {
   test(`the lists in ${name} keep each choice`, async ({ page }) => {
-    await atEnd(page);
+    await start(page, '#lab=mesi&t=1');
     await tryEveryChoice(page, await open(page));
   });
 }

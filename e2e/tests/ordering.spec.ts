@@ -56,8 +56,7 @@ test('message kinds can be hidden and the link layer shown', async ({ page }) =>
   expect(await page.evaluate((id) => window.lightcone.locate(id), link.id)).toBeNull();
   await menu.getByLabel('Link layer').check();
   await page.keyboard.press('0');
-  await frames(page);
-  expect(await page.evaluate((id) => window.lightcone.locate(id), link.id)).not.toBeNull();
+  await expect.poll(() => page.evaluate((id) => window.lightcone.locate(id), link.id)).not.toBeNull();
   const ack = (await records(page, 'receive')).find((r) => r.label.startsWith('ack'))!;
   expect(await page.evaluate((id) => window.lightcone.locate(id), ack.id)).not.toBeNull();
   await menu.getByLabel('Acknowledgement').uncheck();
