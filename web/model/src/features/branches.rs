@@ -3,6 +3,7 @@
 pub mod compare_tables;
 pub mod difference;
 
+use crate::features::program;
 use crate::page::command::Command;
 use crate::page::platform::CanvasId;
 use crate::page::{KeyPress, Page};
@@ -85,7 +86,7 @@ fn move_in_undo_history(
     verb: &str,
 ) {
     if let Some(undo_label) = page.store.change(undo_or_redo) {
-        crate::features::program::after_undo(page);
+        program::after_undo(page);
         page.uncover_diagram();
         page.notices.info(format!("{verb}: {undo_label}."));
     }

@@ -270,6 +270,7 @@ impl WorkStore {
             Kind::Run => RUN_SAVE_DELAY_MS_MAX.into(),
             _ => 0,
         };
+        // The clock may have been set back.
         let age_ms = |saved_at_ms: u64| self.host.unix_time_ms().abs_diff(saved_at_ms);
         item.saved_at_ms
             .is_none_or(|saved_at_ms| age_ms(saved_at_ms) + delay_ms >= REST_MS_MIN)

@@ -279,6 +279,12 @@ fn a_program_that_has_never_loaded_shows_no_other_run() {
     assert_eq!(rejected.text, broken);
     assert!(!rejected.has_working_version());
     assert_eq!(tab.session().run().trace().message_count(), 0);
+
+    // Undo leads back to the blank program, which is none of the user's texts.
+    let corrected = "class Process:\n    def start(self): pass\n";
+    tab.run(ProgramCommand::Edit(corrected.into()).into());
+    tab.run(BranchCommand::Undo.into());
+    assert_eq!(saved(&tab.browser, Kind::Program)[0].body(), corrected);
 }
 
 #[test]

@@ -19,7 +19,8 @@ use lightcone_exercises::report::{CombinedReport, ReportFigures, ReportInput};
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
 
-const OTHER_TAB_WARNING: &str = "Another tab has changed this report too. Its text is under Earlier versions on the start screen.";
+const OTHER_TAB_WARNING: &str = "Another tab has changed this report too. Its text is under \
+                                 Earlier versions on the start screen.";
 
 #[derive(Default, Serialize, Deserialize)]
 pub struct Draft {

@@ -282,7 +282,9 @@ pub(crate) fn after_undo(page: &Page) {
 
 #[split_point("tools")]
 fn save_editor_text(page: &Page, seen: Version) {
-    if let Some(text) = editor_text(page) {
+    if let Some(text) = editor_text(page)
+        && text != BLANK_PROGRAM
+    {
         let version = page.work.save(Item::program(&text), Some(seen));
         page.store
             .read()
