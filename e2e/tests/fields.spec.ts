@@ -81,7 +81,7 @@ test('the fields behind every entry of the menus keep their text', async ({ page
     await page.goto('about:blank');
     await start(page, RUN);
   }
-  expect(tested).toEqual(expect.arrayContaining(['Seed', 'Name of main', 'Script text', 'Sheet']));
+  expect(tested).toEqual(expect.arrayContaining(['Seed', 'Name of main', 'Script text', expect.stringMatching(/^What is P3/)]));
 });
 
 async function openSheets(page: Page): Promise<void> {

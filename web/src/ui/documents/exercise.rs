@@ -121,6 +121,7 @@ fn render_options(props: &Props) -> Html {
                         input_type="number"
                         min="0"
                         value={current.seed.to_string()}
+                        is_transient=true
                         on_input={on_number}
                     />
                     { checkbox("Use the current run", current.uses_open_run, on_run_choice) }
