@@ -35,6 +35,7 @@ pub use document::editing::{CommandEdit, NameTarget};
 pub use document::holding::{HeldMessage, held_messages_to, message_route};
 pub(crate) use document::planned_actions::action_label;
 pub use document::planned_actions::{ActionRow, network_change_name, parse_millis_as_us};
+pub(crate) use document::undo::Typing;
 pub use document::undo::UndoHistory;
 pub use document::{Document, RecordIdsCacheKey, ScenarioCacheKey};
 pub use links::ViewSettings;

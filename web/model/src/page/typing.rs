@@ -5,7 +5,7 @@
 
 use super::Page;
 use super::command::Command;
-use crate::session::Session;
+use crate::session::{Session, Typing};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TypingStage {
@@ -39,7 +39,9 @@ impl Page {
         self.handle_command(command);
         self.store.change(|s| {
             let history = &mut s.document.undo_history;
-            history.set_typing(stage.is_unfinished() && history.push_count() != steps_before);
+            if stage.is_unfinished() && history.push_count() != steps_before {
+                history.set_typing(Typing::Field);
+            }
         });
         if stage.is_unfinished() {
             // Half a word is no mistake yet, and its field must stay open.

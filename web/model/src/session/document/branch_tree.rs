@@ -17,7 +17,9 @@ pub type BranchId = u32;
 
 /// A name must fit in the bottom bar and on one line of the tree.
 pub const NAME_CHARS_MAX: usize = 60;
-pub(super) const MAIN_BRANCH_NAME: &str = "main";
+const MAIN_BRANCH_NAME: &str = "main";
+/// Older branches of edits are removed.
+const EDIT_BRANCHES_MAX: usize = 6;
 
 /// The run to compare with.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,6 +37,8 @@ pub enum CompareTarget {
 pub struct Branch {
     pub id: BranchId,
     pub name: String,
+    /// Counts the edits of the program, if one has made the branch and the user has not named it.
+    pub(super) edit_number: Option<u32>,
     pub parent: Option<BranchId>,
     /// When it forked from its parent.
     pub forked_at_us: u64,
@@ -66,6 +70,7 @@ impl BranchTree {
         let main = Branch {
             id: 0,
             name: MAIN_BRANCH_NAME.into(),
+            edit_number: None,
             parent: None,
             forked_at_us: 0,
             shared_records: 0,
@@ -173,12 +178,40 @@ impl BranchTree {
         self.branches.push(Branch {
             id,
             name,
+            edit_number: None,
             parent: Some(parent_branch.id),
             forked_at_us: at_us,
             shared_records,
             ..parent_branch
         });
         self.current = id;
+    }
+
+    /// Enters a new branch for an edit of the program, and removes the oldest such branches.
+    pub(super) fn fork_for_edit(&mut self) {
+        let edits = Vec::from_iter(
+            self.branches
+                .iter()
+                .filter_map(|b| Some((b.edit_number?, b.id))),
+        );
+        let number = edits
+            .last()
+            .map_or(1, |(number, _)| number.saturating_add(1));
+        self.fork(&format!("edit {number}"), 0, 0);
+        if let Some(branch) = self.branches.last_mut() {
+            branch.edit_number = Some(number);
+        }
+        for (_, id) in edits.into_iter().rev().skip(EDIT_BRANCHES_MAX - 1) {
+            self.remove(id);
+        }
+    }
+
+    /// Whether the user has made or named a branch.
+    pub(crate) fn has_own_branches(&self) -> bool {
+        let is_first = |b: &Branch| b.id == 0 && b.name == MAIN_BRANCH_NAME;
+        self.branches
+            .iter()
+            .any(|b| b.edit_number.is_none() && !is_first(b))
     }
 
     /// Adds a branch with its own scenario, or finds an identical one. Does not enter it.
@@ -197,6 +230,7 @@ impl BranchTree {
         self.branches.push(Branch {
             id,
             name,
+            edit_number: None,
             parent: None,
             forked_at_us: 0,
             shared_records: 0,
@@ -233,6 +267,7 @@ impl BranchTree {
         match self.branches.iter_mut().find(|b| b.id == id) {
             Some(branch) if branch.name != name => {
                 branch.name = name;
+                branch.edit_number = None;
                 true
             }
             _ => false,

@@ -3,7 +3,7 @@
 use super::planned_actions::with_stable_references;
 use super::rebuild::display_setting;
 use super::script::recompiled;
-use super::undo::UndoStep;
+use super::undo::{Typing, UndoStep};
 use crate::session::links::SELECTION_KEY;
 use crate::session::{
     BranchId, CompareTarget, Comparison, Document, FirstDifference, Session, compare_settings,
@@ -150,6 +150,14 @@ impl Session {
         };
         let step = self.capture_undo_step(label);
         self.document.undo_history.push(step);
+    }
+
+    /// Typing into one text, without another change in between, is one undo step.
+    pub(super) fn before_typing(&mut self, typing: Typing, label: &str) {
+        if !self.document.undo_history.continues(&typing) {
+            self.push_undo_step(label.into());
+        }
+        self.document.undo_history.set_typing(typing);
     }
 
     /// Switches to the run of the tree's current branch and seeks.

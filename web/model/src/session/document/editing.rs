@@ -1,13 +1,13 @@
 //! Edits what a run is made from: its settings, script, drawing, program and steps.
 
-use super::branch_tree::MAIN_BRANCH_NAME;
 use super::drawing::Drawing;
 use super::planned_actions::{rebase, with_stable_references};
 use super::rebuild::Rebuild;
 use super::script::recompiled;
+use super::undo::Typing;
 use crate::session::LaneSettings;
 use crate::session::view::viewport::initial_axis;
-use crate::session::{BranchTree, Document, DrawCommand, Session, StepEdit, can_draw};
+use crate::session::{Document, DrawCommand, Session, StepEdit, can_draw};
 use lightcone_base::json::{InputError, JsonValue};
 use lightcone_diagram::{DiagramIndex, default_view, step_at};
 use lightcone_protocol::Lab;
@@ -16,10 +16,6 @@ use lightcone_spec::{BuiltinScenario, Setup};
 use lightcone_trace::{NodeId, RecordId};
 use std::rc::Rc;
 
-/// The branches of edits are named like this, followed by a number.
-const EDIT_BRANCH_PREFIX: &str = "edit ";
-/// Older ones are removed unless the user has renamed them.
-const EDIT_BRANCHES_MAX: usize = 6;
 /// Records that are simulated right after an edit. More would interrupt typing.
 const PROGRAM_EDIT_RECORDS_MAX: u32 = 4_000;
 const NOT_DRAWABLE: &str = "A run with faults or generated load cannot be drawn, so add events with \
@@ -216,7 +212,7 @@ impl Session {
 
         let mut tree = self.document.tree.clone();
         tree.update_current(self.run());
-        fork_for_edit(&mut tree);
+        tree.fork_for_edit();
         tree.update_current(next.run());
         tree.original_scenario = Rc::new(origin);
         tree.builtin_id = builtin.map(|builtin| builtin.id);
@@ -307,11 +303,7 @@ impl Session {
                     .edited(self.run(), edit.clone(), at_selection)?
             }
         };
-        let earlier = self.document.undo_history.step_edit.take();
-        if !earlier.is_some_and(|earlier| edit.continues(&earlier)) {
-            self.push_undo_step(label.into());
-        }
-        self.document.undo_history.step_edit = Some(edit);
+        self.before_typing(Typing::Steps(edit), label);
         self.store_texts(scenario);
         Ok(())
     }
@@ -355,38 +347,4 @@ impl Session {
 
 fn parse_builtin(labs: Labs, builtin: &BuiltinScenario) -> Option<Scenario> {
     labs.parse(&builtin.json()).ok()
-}
-
-/// Enters a new branch for an edit of the program, and removes the oldest such branches.
-fn fork_for_edit(tree: &mut BranchTree) {
-    let number = |name: &str| name.strip_prefix(EDIT_BRANCH_PREFIX)?.parse::<u32>().ok();
-    let edits: Vec<_> = tree
-        .branches()
-        .iter()
-        .filter_map(|b| Some((number(&b.name)?, b.id)))
-        .collect();
-    tree.fork(
-        &format!(
-            "{EDIT_BRANCH_PREFIX}{}",
-            edits
-                .last()
-                .map_or(1, |(number, _)| number.saturating_add(1))
-        ),
-        0,
-        0,
-    );
-    edits
-        .iter()
-        .rev()
-        .skip(EDIT_BRANCHES_MAX - 1)
-        .for_each(|(_, id)| tree.remove(*id));
-}
-
-impl BranchTree {
-    /// Whether there is a branch besides the first that no edit of the program has made.
-    pub(crate) fn has_own_branches(&self) -> bool {
-        let is_automatic =
-            |name: &str| name == MAIN_BRANCH_NAME || name.starts_with(EDIT_BRANCH_PREFIX);
-        self.branches().iter().any(|b| !is_automatic(&b.name))
-    }
 }

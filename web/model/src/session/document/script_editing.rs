@@ -1,6 +1,7 @@
 //! Edits a run through its script, and relates the script's commands to events.
 
 use super::script::{Compilation, placement_at};
+use super::undo::Typing;
 use crate::session::view::selection::{consequences, origin};
 use crate::session::{CommandEdit, NameTarget, Session, StoryStep, Viewer};
 use lightcone_engine::{MessageInTransit, Run};
@@ -105,18 +106,9 @@ impl Session {
         typed.map_or_else(|| self.script_text(), String::from)
     }
 
-    /// Typing without another change in between is one undo step.
-    fn before_typing(&mut self) {
-        let has_typed =
-            self.is_ended_by_script() || self.run().scenario().faulty_script().is_some();
-        if !has_typed || self.document.undo_history.undo_label() != Some(TYPING_UNDO_LABEL) {
-            self.push_undo_step(TYPING_UNDO_LABEL.into());
-        }
-    }
-
     /// Shows the run of a text that the user has typed.
     pub(crate) fn set_typed_script(&mut self, text: String, compiled: CompiledScript) {
-        self.before_typing();
+        self.before_typing(Typing::Script, TYPING_UNDO_LABEL);
         let mermaid = (compiled.text() != text).then_some(text);
         let until_us = compiled.scenario.until_us;
         self.load_script(compiled, until_us);
@@ -129,7 +121,7 @@ impl Session {
 
     /// Keeps a text that gives no run. The run stays that of the last text that did.
     pub(crate) fn set_faulty_script(&mut self, text: String) {
-        self.before_typing();
+        self.before_typing(Typing::Script, TYPING_UNDO_LABEL);
         self.annotate(|scenario| scenario.set_faulty_script(Some(text)));
     }
 

@@ -33,15 +33,22 @@ impl UndoStep {
     }
 }
 
+/// Where the user types. All keystrokes there make one undo step.
+#[derive(Clone)]
+pub(crate) enum Typing {
+    Script,
+    Steps(StepEdit),
+    /// A field whose value changes the run. Each keystroke replaces the one before it.
+    Field,
+}
+
 /// The undo and redo stacks.
 #[derive(Clone, Default)]
 pub struct UndoHistory {
     undo: Vec<UndoStep>,
     redo: Vec<UndoStep>,
-    /// The last change, if that was an edit of the steps.
-    pub(super) step_edit: Option<StepEdit>,
-    /// Whether the last step is that of a keystroke, which the next one replaces.
-    is_typing: bool,
+    /// Where the user was typing, if that made the last step.
+    typing: Option<Typing>,
     /// The number of steps that have ever been added.
     push_count: u32,
 }
@@ -59,8 +66,7 @@ impl UndoHistory {
 
     pub(in crate::session) fn push(&mut self, step: UndoStep) {
         self.redo.clear();
-        self.step_edit = None;
-        self.is_typing = false;
+        self.typing = None;
         self.push_count += 1;
         self.undo.push(step);
         while self.undo.len() > UNDO_STEPS_MAX
@@ -74,14 +80,24 @@ impl UndoHistory {
         self.push_count
     }
 
-    pub(crate) fn set_typing(&mut self, is_typing: bool) {
-        self.is_typing = is_typing;
+    pub(crate) fn set_typing(&mut self, typing: Typing) {
+        self.typing = Some(typing);
     }
 
-    /// Removes the step of the last keystroke, if that has changed anything.
+    /// Whether a keystroke belongs to the last step.
+    pub(super) fn continues(&self, typing: &Typing) -> bool {
+        match (&self.typing, typing) {
+            (Some(Typing::Script), Typing::Script) => true,
+            (Some(Typing::Steps(earlier)), Typing::Steps(edit)) => edit.continues(earlier),
+            _ => false,
+        }
+    }
+
+    /// Removes the step of the last keystroke in a field, if that has changed anything.
     pub(super) fn take_keystroke(&mut self) -> Option<UndoStep> {
-        let is_typing = std::mem::take(&mut self.is_typing);
-        is_typing.then(|| self.undo.pop())?
+        self.typing
+            .take_if(|typing| matches!(typing, Typing::Field))?;
+        self.undo.pop()
     }
 
     /// Adds a guide's change to the last step, if that is a guide's too. Returns whether it is.
@@ -95,8 +111,7 @@ impl UndoHistory {
 
     /// Returns the step to restore, and keeps `present` for redo.
     pub(in crate::session) fn undo(&mut self, present: UndoStep) -> Option<UndoStep> {
-        self.step_edit = None;
-        self.is_typing = false;
+        self.typing = None;
         exchange(&mut self.undo, &mut self.redo, present)
     }
 

@@ -74,8 +74,10 @@ impl SavedSession {
         let branch = |b: &Branch| {
             let mut o = JsonObject::new();
             o.int("id", b.id).text("name", &b.name);
-            if let Some(parent) = b.parent {
-                o.int("parent", parent);
+            for (key, number) in [("parent", b.parent), ("edit", b.edit_number)] {
+                if let Some(number) = number {
+                    o.int(key, number);
+                }
             }
             o.int("at_us", b.forked_at_us)
                 .int("record", b.shared_records)
@@ -230,11 +232,12 @@ fn read_branches(labs: Labs, value: &JsonValue<'_>) -> Result<Vec<Branch>, Input
     for item in value.list()? {
         let mut o = item.object()?;
         let id = o.need("id")?.int(0, ID_MAX)? as u32;
-        let parent = o
-            .take("parent")
-            .map(|p| p.int(0, ID_MAX))
-            .transpose()?
-            .map(|p| p as u32);
+        let [parent, edit_number] = ["parent", "edit"].map(|key| {
+            o.take(key)
+                .map(|n| n.int(0, ID_MAX).map(|n| n as u32))
+                .transpose()
+        });
+        let parent = parent?;
         let has_branch = |id| branches.iter().any(|b| b.id == id);
         if has_branch(id) || parent.is_some_and(|p| !has_branch(p)) {
             return item.error("each branch must appear once, after its parent");
@@ -242,6 +245,7 @@ fn read_branches(labs: Labs, value: &JsonValue<'_>) -> Result<Vec<Branch>, Input
         branches.push(Branch {
             id,
             name: o.need("name")?.string()?,
+            edit_number: edit_number?,
             parent,
             forked_at_us: o.need("at_us")?.int(0, u64::MAX)?,
             shared_records: o.need("record")?.int(0, ID_MAX)? as u32,
