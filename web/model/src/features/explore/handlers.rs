@@ -3,6 +3,7 @@
 use super::{ExploreCommand, ExploreEffect, Explorer, ExplorerStore};
 use crate::Model;
 use crate::features::branches::{self, BranchCommand};
+use crate::features::script;
 use crate::page::jobs::{FailingRunSummary, Job, WorkerMessage};
 use crate::page::platform::Worker;
 use crate::page::screen::Tool;
@@ -29,6 +30,12 @@ impl Exploration {
 
 #[split_point("tools")]
 pub(crate) fn handle(page: &mut Page, command: ExploreCommand) {
+    // The search would start from the last script without an error.
+    if matches!(command, ExploreCommand::Start | ExploreCommand::Shrink)
+        && script::refuse_if_faulty(page)
+    {
+        return;
+    }
     let effect = page
         .explore
         .state
