@@ -3,7 +3,7 @@
 import type { Locator, Page } from '@playwright/test';
 import { code, open as openProgram } from '../editor.ts';
 import { expect, test } from '../fixtures.ts';
-import { drag, frames, place, ready, records, start } from '../helpers.ts';
+import { drag, frames, openFile, place, ready, records, start } from '../helpers.ts';
 import { button, choose, doubleClickProcess, expandSection, headerCommand, openMenu } from '../screen.ts';
 
 const RUN = `#script=${encodeURIComponent('title Words\nP1 send P2 tea')}&edition=5`;
@@ -31,6 +31,8 @@ async function wordFor(field: Locator): Promise<string> {
   const text = await textOf(field);
   // The clocks that the processes start with.
   if (text === '{}') return '{"P1":[7,0,0]}';
+  // A process's arguments are JSON.
+  if ((await field.getAttribute('aria-label')) === 'Arguments') return String(++wordCount);
   const number = Number(text || NaN);
   if (!Number.isNaN(number)) return String(number + 1);
   // A figure's labels must keep their numbers, and get no others.
@@ -121,6 +123,13 @@ async function openCardName(page: Page): Promise<void> {
   await button(page, /^Rename /).click();
 }
 
+const ECHO = 'from anysystem import Process\nclass Echo(Process):\n  def __init__(self, n=1): pass\n  def on_local_message(self, m, c): pass';
+
+async function openProcesses(page: Page): Promise<void> {
+  await openFile(page, 'echo.py', ECHO);
+  await expect(button(page, 'Add process')).toBeVisible();
+}
+
 const PLACES: Record<string, Open> = {
   'the steps': (page) => expandSection(page, 'What happens'),
   'the export dialog': openExport,
@@ -135,6 +144,11 @@ for (const [name, open] of Object.entries(PLACES)) {
     expect(await typeIntoEachField(page, open, SCRIPT)).not.toEqual([]);
   });
 }
+
+test('the fields of a program’s processes keep their text', async ({ page }) => {
+  test.slow();
+  expect(await typeIntoEachField(page, openProcesses, ['Python code'], frames)).toEqual(expect.arrayContaining(['Name', 'Arguments']));
+});
 
 test('the Script panel keeps its text', async ({ page }) => {
   expect(await typeIntoEachField(page, frames)).toEqual(SCRIPT);

@@ -43,7 +43,7 @@ pub(crate) use notices::SAVE_FILE_BUTTON;
 pub use rows::PanePlace;
 pub use run_identity::RunIdentity;
 
-pub(crate) use addresses::{has_stored_session, is_reload_of};
+pub(crate) use addresses::{has_stored_session, linked_version};
 pub(crate) use saving::mark_as_viewed;
 pub use visibility::{PaneHeight, Progress, SECTIONS};
 pub(crate) use workers::NO_WORKERS_MESSAGE;

@@ -1,5 +1,7 @@
 //! Keeps the runs of scripts in links and saved files from the language's earlier editions.
 
+use crate::experiment::Experiment;
+use crate::header::implied_flag;
 use crate::parse::Script;
 use crate::source::{LineKind, body, fragments, lines};
 use crate::{CompiledScript, Result, compile_script, curl, notation, schedule};
@@ -41,6 +43,19 @@ pub fn compile_third_edition(labs: Labs, text: &str) -> Result<CompiledScript> {
 #[split_point("script")]
 pub fn compile_fourth_edition(labs: Labs, text: &str) -> Result<CompiledScript> {
     compile_edition(labs, text, Edition::Fourth)
+}
+
+/// Gives an experiment of editions 1 to 4 the line that keeps its addresses hexadecimal, if it has any.
+#[split_point("tools")]
+pub fn upgrade_experiment(labs: Labs, text: &str) -> String {
+    let upgraded = || {
+        let lab = labs.find(crate::lab_id(text)?)?;
+        let (_, flag) = lab.script_profile().implied_flag?;
+        let upgraded = format!("{}\nset {flag}=false\n", text.trim_end());
+        implied_flag(Experiment::parse(labs, &upgraded, None).ok()?.base())?;
+        Some(upgraded)
+    };
+    upgraded().unwrap_or_else(|| text.into())
 }
 
 fn compile_edition(labs: Labs, text: &str, edition: Edition) -> Result<CompiledScript> {

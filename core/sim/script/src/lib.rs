@@ -43,6 +43,7 @@ mod words;
 
 pub use compat::{
     compile_first_edition, compile_fourth_edition, compile_second_edition, compile_third_edition,
+    upgrade_experiment,
 };
 pub use complete::{common_commands, complete};
 pub use correction::{Correction, correct};

@@ -86,7 +86,7 @@ fn move_in_undo_history(
     verb: &str,
 ) {
     if let Some(undo_label) = page.store.change(undo_or_redo) {
-        program::after_undo(page);
+        program::save_change(page);
         page.uncover_diagram();
         page.notices.info(format!("{verb}: {undo_label}."));
     }

@@ -8,10 +8,10 @@ use crate::features::log_viewer::to_sentence;
 use crate::features::{documents, export};
 use crate::page::jobs::{ExperimentJob, Job, WorkerMessage};
 use crate::page::platform::{Guard, Worker};
-use crate::page::{Message, NO_WORKERS_MESSAGE, Page, WorkerRole, is_reload_of};
+use crate::page::{Message, NO_WORKERS_MESSAGE, Page, WorkerRole, linked_version};
+use crate::persistence::migrations;
 use crate::persistence::share_link::{self, Link, LinkTarget};
-use crate::persistence::storage::StorageArea;
-use crate::persistence::work::{Item, Kind, Version, hash};
+use crate::persistence::work::{Item, Kind, SCRIPT_EDITION, Version};
 use crate::session::Session;
 use lightcone_export::ExportFormat;
 use lightcone_scenario::Scenario;
@@ -23,9 +23,6 @@ use lightcone_script::{ScriptError, compile, is_program_file, lab_id};
 use lightcone_split::split_point;
 use std::rc::Rc;
 
-/// Stores a history entry's tag and the experiment's source, separated by a space. A reload needs
-/// it because the address may have no text, or an older one.
-const RELOAD_KEY: &str = "lightcone.open-experiment";
 const LINK_FIELD: &str = "experiment";
 /// Typing must pause this long before a worker starts.
 const DEBOUNCE_MS: u32 = 400;
@@ -34,6 +31,7 @@ const DEBOUNCE_MS: u32 = 400;
 pub enum ExperimentCommand {
     /// Shows a script, or else the lab's first example.
     Open(Option<String>),
+    OpenSaved(Box<Item>),
     Close,
     /// The whole text after a keystroke.
     Type(String),
@@ -63,7 +61,7 @@ pub struct ExperimentScreen {
     /// The user's own experiments, newest first.
     pub saved: Vec<Item>,
     /// The revision that the text is saved as.
-    version: Option<Version>,
+    pub(crate) version: Option<Version>,
     worker: Option<Box<dyn Worker>>,
     start_timer: Option<Guard>,
 }
@@ -91,12 +89,22 @@ pub(crate) fn handle(page: &mut Page, command: ExperimentCommand) {
         (ExperimentCommand::Open(text), current) => {
             let scenario = page.store.read().document.scenario();
             let resumed = current.filter(|(experiment, _)| experiment.base().lab == scenario.lab);
+            let version = page
+                .experiment
+                .version
+                .filter(|_| text.is_none() && resumed.is_some());
             let text = text.or(resumed.map(|_| page.experiment.text.clone()));
             page.add_history_entry();
             show(
                 page,
                 text.unwrap_or_else(|| examples(page.labs(), &scenario).remove(0)),
             );
+            page.experiment.version = version.or(page.experiment.version);
+            page.write_url_and_save();
+        }
+        (ExperimentCommand::OpenSaved(item), _) => {
+            page.add_history_entry();
+            show_item(page, &item);
             page.write_url_and_save();
         }
         (ExperimentCommand::Close, _) => {
@@ -136,6 +144,12 @@ pub(crate) fn handle(page: &mut Page, command: ExperimentCommand) {
 }
 
 #[split_point("tools")]
+fn show_item(page: &mut Page, item: &Item) {
+    show(page, migrations::saved_experiment(page.labs(), item));
+    page.experiment.version = Some(item.version);
+}
+
+#[split_point("tools")]
 fn show(page: &mut Page, source: String) {
     page.notices.dismiss();
     let (text, program) = detach_program(&source);
@@ -151,7 +165,9 @@ fn show(page: &mut Page, source: String) {
         _ => {}
     }
     let text = text.to_string();
-    page.experiment.version = page.work.find_revision(Kind::Experiment, hash(&source));
+    // Opening the same text twice makes one item.
+    let same = page.work.find_text(Kind::Experiment, &source);
+    page.experiment.version = same.map(|item| item.version);
     page.store.view(|s| s.player_mut().playback.pause());
     page.experiment.is_open = true;
     page.on_start_screen = false;
@@ -215,25 +231,15 @@ fn source(page: &Page) -> String {
     }
 }
 
-fn keep_for_reload(page: &Page) {
-    let value = format!("{} {}", page.entry_tag(), source(page));
-    page.platform
-        .storage()
-        .replace(StorageArea::Session, RELOAD_KEY, Some(&value));
-}
-
 fn edit(page: &mut Page, text: String) {
-    let before = source(page);
     set_text(page, text);
-    let after = source(page);
     let screen = &page.experiment;
     let title = screen
         .current
         .as_ref()
         .map_or("Untitled", |(_, results)| &results.title);
-    let item = Item::new(Kind::Experiment, title, &after);
-    page.experiment.version = Some(page.work.save_text_edit(item, &before, screen.version));
-    keep_for_reload(page);
+    let item = Item::new(Kind::Experiment, title, &source(page));
+    page.experiment.version = Some(page.work.save(item, screen.version));
     if page.experiment.futility.is_none() {
         let start = Message::Command(ExperimentCommand::Start.into());
         page.experiment.start_timer = Some(page.platform.set_timeout(DEBOUNCE_MS, start));
@@ -325,7 +331,7 @@ fn script_fragment(page: &Page) -> String {
     let text = &page.experiment.text;
     let encoded = share_link::percent_encode(text);
     if is_experiment(text) {
-        return format!("script={encoded}&edition=5");
+        return format!("script={encoded}&edition={SCRIPT_EDITION}");
     }
     let lab = page.labs().native[0].summary().id;
     format!("lab={lab}&{LINK_FIELD}={encoded}")
@@ -344,15 +350,15 @@ fn link_fragment(page: &Page, audience: Audience) -> Option<String> {
     ))
 }
 
+/// The fragment for the address bar.
 #[split_point("tools")]
-pub(crate) fn write_url(page: &Page) {
+pub(crate) fn address(page: &Page) -> String {
     let fragment = link_fragment(page, page.address_audience());
-    let mut fragment = fragment.unwrap_or_else(|| script_fragment(page));
-    if let Some(version) = page.experiment.version {
-        fragment += &format!("&work={version}");
+    let fragment = fragment.unwrap_or_else(|| script_fragment(page));
+    match page.experiment.version {
+        Some(version) => format!("{fragment}&work={version}"),
+        None => fragment,
     }
-    page.platform.replace_fragment(&fragment);
-    keep_for_reload(page);
 }
 
 #[split_point("tools")]
@@ -373,10 +379,6 @@ pub(crate) fn linked_text(link: &Link) -> Option<String> {
     }
 }
 
-pub(crate) fn open_linked(page: &mut Page) {
-    open_linked_or(page, None);
-}
-
 /// Shows what another tab has made of the open experiment.
 pub(crate) fn follow_item(page: &mut Page) {
     if page.experiment.is_open
@@ -385,38 +387,28 @@ pub(crate) fn follow_item(page: &mut Page) {
             .version
             .and_then(|seen| page.work.successor(seen))
     {
-        show(page, item.body());
+        show_item(page, &item);
     }
 }
 
-/// Opens the experiment in the address, if it has one. The saved item or else `later_source`
-/// replaces the address's text.
-fn open_linked_or(page: &mut Page, later_source: Option<&str>) {
+/// Opens the experiment in the address, if it has one. A saved item replaces the address's text.
+pub(crate) fn open_linked(page: &mut Page) {
     let link = Link::parse(page.labs(), &page.platform.url_fragment());
     let Some(text) = linked_text(&link) else {
         return;
     };
-    let version = link.value("work").and_then(|text| Version::parse(&text));
-    let item = version.and_then(|version| page.work.current(Kind::Experiment, version.id));
-    let later_source = item
-        .map(|item| item.body())
-        .or(later_source.map(String::from));
-    let is_from_link = later_source.is_none();
-    show(page, later_source.unwrap_or(text));
-    if is_from_link && matches!(link.target, LinkTarget::Script(_)) {
-        warn_about_missing_program(page);
+    let version = linked_version(&*page.platform);
+    if let Some(item) = version.and_then(|version| page.work.current(Kind::Experiment, version.id))
+    {
+        return show_item(page, &item);
     }
-}
-
-/// Opens the linked experiment at the start. After a reload, the tab may have a later text.
-pub(crate) fn restore(page: &mut Page) {
-    let later = page
-        .platform
-        .storage()
-        .read(StorageArea::Session, RELOAD_KEY);
-    let later = later
-        .as_deref()
-        .and_then(|value| value.split_once(' '))
-        .filter(|(tag, _)| is_reload_of(&*page.platform, tag));
-    open_linked_or(page, later.map(|(_, source)| source));
+    let LinkTarget::Script(_) = link.target else {
+        return show(page, text);
+    };
+    let edition = link.value("edition");
+    show(
+        page,
+        migrations::linked_experiment(page.labs(), text, edition.as_deref()),
+    );
+    warn_about_missing_program(page);
 }

@@ -7,10 +7,11 @@ pub mod thumbnail;
 
 pub use handlers::{ProgramState, RejectedEdit, TestRun, current_rejected_edit, shows_editor};
 pub(crate) use handlers::{
-    after_undo, apply_program_source, before_opening, follow_item, handle, on_tests_message,
-    opening_session, restore_editor, set_code_choice, show_interrupted_link_program,
+    apply_program_source, before_opening, follow_item, handle, on_tests_message, opening_session,
+    restore_editor, save_change, set_code_choice, show_interrupted_link_program,
 };
 
+use crate::persistence::work::Item;
 use lightcone_spec::{BuiltinScenario, LabSpec};
 
 /// The scenario that a program opens with, and that its card in the gallery shows.
@@ -22,6 +23,7 @@ pub fn opening_scenario(spec: &LabSpec) -> &'static BuiltinScenario {
 pub enum ProgramCommand {
     /// Opens a program, or shows its error in the editor.
     Open(String),
+    OpenSaved(Box<Item>),
     /// Opens the texts of Python files. A tests file is attached to the program.
     OpenFiles(Vec<String>),
     /// Opens the program that was edited last, or else the first example.

@@ -138,8 +138,8 @@ fn open_intact(page: &mut Page, item: &Item) {
         Kind::Run => return page.platform.navigate_to_fragment(&run_link(item)),
         Kind::Exercise => return documents::open_saved_exercise(page, item),
         Kind::Answers => return guide::open_saved(page, item),
-        Kind::Program => ProgramCommand::Open(item.body()).into(),
-        Kind::Experiment => ExperimentCommand::Open(Some(item.body())).into(),
+        Kind::Program => ProgramCommand::OpenSaved(item.clone().into()).into(),
+        Kind::Experiment => ExperimentCommand::OpenSaved(item.clone().into()).into(),
         Kind::Report => {
             documents::load_report(page, item);
             Command::Report { open: true }

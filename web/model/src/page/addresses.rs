@@ -42,7 +42,7 @@ pub fn run_link(item: &Item) -> String {
 
 /// Whether the page has been loaded again in the entry with this [tag](Page::entry_tag). The
 /// address cannot tell, because the old page may write it after the browser has begun to reload.
-pub(crate) fn is_reload_of(platform: &dyn Platform, tag: &str) -> bool {
+fn is_reload_of(platform: &dyn Platform, tag: &str) -> bool {
     let entry = platform.history_entry_id();
     platform.is_reload_or_history_navigation() && entry.is_some_and(|id| id.tag() == tag)
 }
@@ -84,6 +84,16 @@ fn tab_session(platform: &dyn Platform, fragment: &str) -> Option<String> {
     })
 }
 
+/// The revision that the address names, or else the one that its history entry has shown.
+pub(crate) fn linked_version(platform: &dyn Platform) -> Option<Version> {
+    let of_entry = || {
+        let key = format!("{ENTRY_ITEM_PREFIX}{}", platform.history_entry_id()?.tag());
+        platform.storage().read(StorageArea::Session, &key)
+    };
+    let link = Link::parse(platform.labs(), &platform.url_fragment());
+    Version::parse(&link.value("work").or_else(of_entry)?)
+}
+
 /// The item that the address or its history entry refers to: by its id, or by the hash of the link
 /// that it was saved under. `items` are newest first.
 fn linked_item<'a>(platform: &dyn Platform, items: &'a [Item]) -> Option<&'a Item> {
@@ -91,18 +101,10 @@ fn linked_item<'a>(platform: &dyn Platform, items: &'a [Item]) -> Option<&'a Ite
     if let Some((_, id)) = migrations::split_recent_address(&fragment) {
         return items.iter().find(|item| item.version.id == id);
     }
-    let of_entry = platform.history_entry_id().and_then(|id| {
-        let key = format!("{ENTRY_ITEM_PREFIX}{}", id.tag());
-        platform.storage().read(StorageArea::Session, &key)
-    });
-    let Some(version) = Link::parse(platform.labs(), &fragment)
-        .value("work")
-        .or(of_entry)
-    else {
+    let Some(linked) = linked_version(platform).map(Version::item) else {
         let alias = hash(&fragment);
         return items.iter().find(|item| item.alias == alias);
     };
-    let linked = Version::parse(&version)?.item();
     items.iter().find(|item| item.version.item() == linked)
 }
 
@@ -155,7 +157,7 @@ pub(super) fn resolve_address(platform: &dyn Platform, work: &WorkStore) -> Addr
 fn session_of(platform: &dyn Platform, item: &Item) -> Option<Session> {
     let labs = platform.labs();
     if item.version.kind == Kind::Program {
-        let session = program::opening_session(labs, &item.body()).ok()?;
+        let session = program::opening_session(labs, &item.body(), &item.attachments).ok()?;
         session.document.tree().work.program.set(Some(item.version));
         return Some(session);
     }
@@ -191,7 +193,12 @@ impl Page {
         let version = saved.tree.work.version.get();
         let json = saved.to_json(version.filter(|version| self.work.is_saved(*version)));
         let tag = self.entry_tag();
-        let item = version.map(|version| version.to_string());
+        let shown = if self.experiment.is_open {
+            self.experiment.version
+        } else {
+            version
+        };
+        let item = shown.map(|version| version.to_string());
         for (key, value) in [
             (TAB_RUN_KEY, Some(&json)),
             (TAB_RUN_ENTRY_KEY, Some(&tag)),
@@ -211,9 +218,9 @@ impl Page {
         storage.replace(StorageArea::Session, PREVIOUS_TAB_RUN_KEY, run.as_deref());
     }
 
-    /// Call this before the address is replaced.
-    pub(super) fn keep_former_address(&self) {
-        if self.mode.is_embedded() {
+    /// Call this before the address is replaced by `next`.
+    pub(super) fn keep_former_address(&self, next: &str) {
+        if self.mode.is_embedded() || self.platform.url_fragment() == next {
             return;
         }
         let storage = self.platform.storage();

@@ -77,7 +77,7 @@ impl Page {
     }
 
     /// Tells the user if the scenario is invalid.
-    fn parse_session(&mut self, text: &str) -> Option<Session> {
+    pub(crate) fn parse_session(&mut self, text: &str) -> Option<Session> {
         let labs = self.labs();
         let report = |e| {
             self.notices

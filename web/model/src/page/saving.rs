@@ -130,7 +130,9 @@ impl Page {
     pub(super) fn shows_guide_run(&self) -> bool {
         let is_guide_run = guide::with_player(self, |player, s| {
             let is_practice = matches!(player.source, GuideSource::Builtin(_));
-            if is_practice || player.guide.is_assignment {
+            if player.has_unkept_text(s) {
+                false
+            } else if is_practice || player.guide.is_assignment {
                 let has_other_title =
                     player.has_other_title(s) && player.step().programming_task().is_none();
                 !player.is_other_scenario_open(s) && !has_other_title
@@ -155,12 +157,8 @@ impl Page {
         let session = self.store.read();
         let tree = session.document.tree();
         let version = tree.work.program.get()?;
-        let program = session.document.program()?;
-        let is_alone = tree.work.version.get().is_none()
-            && program.tests.is_none()
-            && program.processes.is_none()
-            && !tree.has_own_branches()
-            && is_unchanged(&session);
+        let is_alone =
+            tree.work.version.get().is_none() && !tree.has_own_branches() && is_unchanged(&session);
         is_alone.then_some(version)
     }
 }
@@ -173,11 +171,15 @@ fn is_unchanged(session: &Session) -> bool {
         until_us: original.until_us,
         ..session.document.scenario()
     };
-    let has_own_words = scenario.subtitle() != original.subtitle()
+    scenario.builtin().is_some() && !has_own_words(&scenario, original)
+}
+
+/// Whether the user has typed a title, a name, a sentence or a script that gives no run.
+fn has_own_words(scenario: &Scenario, original: &Scenario) -> bool {
+    scenario.subtitle() != original.subtitle()
         || scenario.title != original.title
         || scenario.has_user_names()
         || !scenario.own_steps().is_empty()
         || scenario.replacements() != original.replacements()
-        || scenario.faulty_script().is_some();
-    scenario.builtin().is_some() && !has_own_words
+        || scenario.faulty_script().is_some()
 }

@@ -104,7 +104,7 @@ impl Page {
         script::restore(self);
         self.update_direction();
         imported::restore(self);
-        experiment::restore(self);
+        experiment::open_linked(self);
         program::follow_item(self);
         start::list_work(self);
         if self

@@ -5,6 +5,7 @@
 
 use super::Page;
 use super::command::Command;
+use crate::features::program;
 use crate::session::{Session, Typing};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,7 +33,7 @@ impl Page {
             self.store.change(Session::take_back_keystroke);
         }
         if stage == TypingStage::Cancel {
-            return;
+            return program::save_change(self);
         }
         let menu = self.dialogs.context_menu;
         let steps_before = self.store.read().document.undo_history.push_count();

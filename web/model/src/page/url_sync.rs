@@ -273,9 +273,9 @@ impl Page {
         self.url.entry.tag()
     }
 
-    /// Saves the open run, unless it is a placeholder or an experiment is open.
+    /// Saves the open run, unless it is a placeholder.
     pub(crate) fn save_open_run(&self) {
-        if !self.shows_placeholder() && !self.experiment.is_open {
+        if !self.shows_placeholder() {
             self.save_and_choose_address();
             self.keep_for_reload(&self.url.hash.borrow());
         }
@@ -286,14 +286,10 @@ impl Page {
         if self.url.is_outdated(&*self.platform) || self.shows_placeholder() {
             return;
         }
-        self.keep_former_address();
-        if self.experiment.is_open {
-            experiment::write_url(self);
-        } else {
-            let fragment = self.save_and_choose_address();
-            self.keep_for_reload(&fragment);
-            self.platform.replace_fragment(&fragment);
-        }
+        let fragment = self.save_and_choose_address();
+        self.keep_for_reload(&fragment);
+        self.keep_former_address(&fragment);
+        self.platform.replace_fragment(&fragment);
         self.url.reread_hash(&*self.platform);
     }
 
@@ -360,6 +356,9 @@ impl Page {
     /// Saves the run if it is the user's work, or if its address cannot hold it. Returns the
     /// fragment for the address.
     fn save_and_choose_address(&self) -> String {
+        if self.experiment.is_open {
+            return experiment::address(self);
+        }
         self.end_viewing_if_changed();
         let is_guide_run = self.shows_guide_run();
         if let Some(link) = self.run_fragment(self.address_audience(), self.guide.url_value()) {

@@ -10,6 +10,7 @@
 //! | 5 | 0113c974 | A script with an error, beside its run | `0113c974` |
 //! | 6 | 0113c974 | Earlier versions and deleted items in local storage | `5c618027`, `0113c974` |
 //! | 7 | 0113c974 | Reports whose pictures have more of their run than a figure may | `0113c974` |
+//! | 8 | 0113c974 | Experiments whose addresses are hexadecimal without `0x` | `0113c974` |
 //!
 //! Each only reads. An old entry is removed once its successor has been written, so nothing is lost
 //! if the tab closes in between, or if an old page goes on writing.
@@ -39,6 +40,11 @@ pub(crate) fn link_of_session(stored: &str) -> Option<&str> {
 pub(crate) fn typed_commands(storage: &dyn Storage) -> Vec<String> {
     let commands = storage.read(Local, "lightcone.console").unwrap_or_default();
     commands.lines().map(String::from).collect()
+}
+
+/// Migration 1: the program with an error that this tab had before a reload.
+pub(crate) fn take_program_draft(storage: &dyn Storage) -> Option<String> {
+    storage.take(Session, "lightcone.editor")
 }
 
 /// Migration 1: the answers to an assignment.
@@ -84,6 +90,20 @@ pub(crate) fn compile_linked_script(
         Some("4") => script::compile_fourth_edition(labs, text),
         Some(_) => script::compile(labs, text, None),
     }
+}
+
+/// Migration 8: a link's experiment in the current edition.
+pub(crate) fn linked_experiment(labs: Labs, text: String, edition: Option<&str>) -> String {
+    match edition {
+        None | Some("1" | "2" | "3" | "4") => script::upgrade_experiment(labs, &text),
+        Some(_) => text,
+    }
+}
+
+/// Migration 8: a saved experiment in the current edition.
+pub(crate) fn saved_experiment(labs: Labs, item: &Item) -> String {
+    let edition = item.edition.map(|edition| edition.to_string());
+    linked_experiment(labs, item.body(), edition.as_deref())
 }
 
 /// Migration 5: the text with an error that belongs to a session's current branch.

@@ -18,8 +18,8 @@ mod replacement;
 
 pub(crate) use backup::{Restored, is_backup};
 pub use earlier::{EarlierVersion, EarlierVersions};
+pub(crate) use item::{Attachments, SCRIPT_EDITION, hash, text_field};
 pub use item::{Item, Kind, Version};
-pub(crate) use item::{hash, text_field};
 pub use replacement::Replacement;
 
 use super::migrations::items as released;
@@ -87,10 +87,16 @@ impl WorkStore {
 
     /// The items of one kind or of all kinds, newest first.
     pub fn items(&self, kind: Option<Kind>) -> Vec<Item> {
-        let mut items = stored_items(&*self.host, kind);
+        self.items_where(kind, None)
+    }
+
+    fn items_where(&self, kind: Option<Kind>, id: Option<u64>) -> Vec<Item> {
+        let mut items = read_items(&*self.host, kind, id);
         for PendingSave { item, replaces } in self.pending.borrow().iter() {
             items.retain(|old| old.version != item.version && !replaces.contains(&old.version));
-            if kind.is_none_or(|kind| kind == item.version.kind) {
+            if kind.is_none_or(|kind| kind == item.version.kind)
+                && id.is_none_or(|id| id == item.version.id)
+            {
                 items.insert(0, item.clone());
             }
         }
@@ -99,9 +105,7 @@ impl WorkStore {
 
     /// The revisions of an item, newest first. There are several after concurrent edits.
     pub fn revisions(&self, kind: Kind, id: u64) -> Vec<Item> {
-        let mut items = self.items(Some(kind));
-        items.retain(|item| item.version.id == id);
-        items
+        self.items_where(Some(kind), Some(id))
     }
 
     pub fn newest(&self, kind: Kind) -> Option<Item> {
@@ -125,7 +129,7 @@ impl WorkStore {
         {
             return Item::parse(&value);
         }
-        let items = self.items(Some(version.kind));
+        let items = self.revisions(version.kind, version.id);
         items.into_iter().find(|item| item.version == version)
     }
 
@@ -133,6 +137,13 @@ impl WorkStore {
     pub(crate) fn find_revision(&self, kind: Kind, revision: u64) -> Option<Version> {
         let mut versions = self.items(Some(kind)).into_iter().map(|item| item.version);
         versions.find(|version| version.revision == revision)
+    }
+
+    /// The newest item with this text.
+    pub(crate) fn find_text(&self, kind: Kind, text: &str) -> Option<Item> {
+        self.items(Some(kind))
+            .into_iter()
+            .find(|item| item.body() == text)
     }
 
     fn is_pending(&self, version: Version) -> bool {
@@ -176,20 +187,6 @@ impl WorkStore {
         }
         self.put(item, seen.to_vec());
         version
-    }
-
-    /// Saves a text that was `before` until now. `last` is what the previous call returned.
-    pub(crate) fn save_text_edit(
-        &self,
-        item: Item,
-        before: &str,
-        last: Option<Version>,
-    ) -> Version {
-        let seen = match last {
-            Some(last) if last.revision == hash(before) => Some(last),
-            _ => self.find_revision(item.version.kind, hash(before)),
-        };
-        self.save(item, seen)
     }
 
     /// Writes an item as it is.
@@ -356,8 +353,14 @@ impl WorkStore {
 
 /// What is in the browser's storage, newest first. This never loads a program.
 pub(crate) fn stored_items(host: &dyn StorageHost, kind: Option<Kind>) -> Vec<Item> {
+    read_items(host, kind, None)
+}
+
+/// An `id` needs a `kind`. Only the items that are asked for are read and parsed.
+fn read_items(host: &dyn StorageHost, kind: Option<Kind>, id: Option<u64>) -> Vec<Item> {
     let storage = host.storage();
-    let prefix = format!("{KEY_PREFIX}{}", kind.map_or("", Kind::id));
+    let id_part = id.map_or(String::new(), |id| format!(".{id:x}."));
+    let prefix = format!("{KEY_PREFIX}{}{id_part}", kind.map_or("", Kind::id));
     let mut items = Vec::new();
     for key in storage.keys(Local) {
         if key.starts_with(&prefix) {
@@ -365,7 +368,8 @@ pub(crate) fn stored_items(host: &dyn StorageHost, kind: Option<Kind>) -> Vec<It
         }
     }
     // A renamed item of a release is in both places, and a release may have kept two copies.
-    items.extend(released::items(storage, kind));
+    let released = released::items(storage, kind).into_iter();
+    items.extend(released.filter(|item| id.is_none_or(|id| id == item.version.id)));
     let mut seen = BTreeSet::new();
     items.retain(|item| seen.insert(item.version.to_string()));
     sort_by_key(&mut items, |item| Reverse(item.saved_at_ms));

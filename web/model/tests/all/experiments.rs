@@ -8,7 +8,7 @@ use lightcone_script::experiment::{ChartKind, Edit, Results};
 const TEXT: &str = "lab total-order\nset processes=3\nvary count 1 2\nrepeat 2\nmeasure messages\n\
                     workload multicast count=$count every=50";
 
-fn results(tab: &mut Tab) -> Results {
+pub(crate) fn results(tab: &mut Tab) -> Results {
     tab.wait_until(|tab| !tab.page.experiment.is_running());
     assert!(tab.page.experiment.is_open);
     assert_eq!(tab.page.experiment.error, None);

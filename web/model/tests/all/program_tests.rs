@@ -7,14 +7,14 @@ use lightcone_model::page::command::Command;
 use lightcone_scenario::Shared;
 
 /// Its scenario makes no requests, which keeps the search short.
-const LOCK: &str = "PROCESSES = 1
+pub(crate) const LOCK: &str = "PROCESSES = 1
 class Process:
     def acquire(self):
         deliver('granted')
 def scenario_idle():
     pass
 ";
-const TESTS: &str = "def always_one_holder(processes):
+pub(crate) const TESTS: &str = "def always_one_holder(processes):
     return not (deliveries('P1') and deliveries('P2'))
 def scenario_race():
     at(10, ['P1', 'P2'], 'acquire')

@@ -8,6 +8,7 @@ use lightcone_core::base::random::Rng;
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::features::documents::report::ReportEdit;
 use lightcone_model::features::experiment::ExperimentCommand;
+use lightcone_model::features::program::{ProgramCommand, current_rejected_edit};
 use lightcone_model::features::script::ScriptCommand;
 use lightcone_model::features::start::WorkCommand;
 use lightcone_model::page::command::Command;
@@ -21,6 +22,7 @@ fn open(tab: &mut Tab, kind: Kind, item: Option<&Item>) {
         (Some(item), _) => tab.run(WorkCommand::Open(item.version).into()),
         (None, Kind::Answers) => tab.follow_link(&assignment_link()),
         (None, Kind::Experiment) => tab.paste(EXPERIMENT),
+        (None, Kind::Program) => tab.open_file("mine.py", "class Process: pass"),
         (None, Kind::Report) => tab.run(Command::AddRunToReport),
         (None, _) => tab.paste("P1 local"),
     }
@@ -39,6 +41,11 @@ fn shown_text(tab: &Tab, kind: Kind) -> Option<String> {
             .experiment
             .is_open
             .then(|| page.experiment.text.clone()),
+        Kind::Program => {
+            let running = tab.session().document.program()?.source;
+            let rejected = current_rejected_edit(page).map(|rejected| rejected.text.clone());
+            Some(rejected.unwrap_or(running.into()))
+        }
         Kind::Report => {
             let caption = || editor(tab).draft.sections[0].input.caption.clone();
             page.documents.report_open.then(caption)
@@ -50,6 +57,7 @@ fn shown_text(tab: &Tab, kind: Kind) -> Option<String> {
 fn type_text(tab: &mut Tab, kind: Kind, text: String) {
     match kind {
         Kind::Experiment => tab.run(ExperimentCommand::Type(text).into()),
+        Kind::Program => tab.run(ProgramCommand::Edit(text).into()),
         Kind::Report => editor(tab).apply(ReportEdit::Caption(text)),
         _ => tab.run(ScriptCommand::Edit(text).into()),
     }
@@ -130,7 +138,7 @@ fn check_session(seed: u64, kind: Kind) -> usize {
         let is_full = rng.range(0, 5) == 0;
         set_storage_full(tab, is_full);
         let mut text = edit(tab, kind, turn, &mut rng);
-        if kind == Kind::Run && rng.range(0, 5) == 0 {
+        if matches!(kind, Kind::Run | Kind::Program) && rng.range(0, 5) == 0 {
             tab.run(BranchCommand::Undo.into());
             text = edit(tab, kind, turn + TURNS, &mut rng);
         }
@@ -193,8 +201,9 @@ fn every_text_that_has_rested_can_be_opened_and_the_newest_opens_first() {
         Kind::Run,
         Kind::Report,
         Kind::Answers,
+        Kind::Program,
     ];
-    let sessions = (0..20).zip(kinds.into_iter().cycle());
+    let sessions = (0..24).zip(kinds.into_iter().cycle());
     let checked: usize = sessions.map(|(seed, kind)| check_session(seed, kind)).sum();
-    assert!(checked > 350, "{checked}");
+    assert!(checked > 420, "{checked}");
 }

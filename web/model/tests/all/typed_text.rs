@@ -2,10 +2,12 @@
 
 use crate::helpers::{assert_contains, link_to, saved};
 use crate::reports::editor;
+use crate::saved_work::assignment_link;
 use crate::tab::Tab;
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::features::documents::ExerciseCommand;
 use lightcone_model::features::experiment::ExperimentCommand;
+use lightcone_model::features::explore::ExploreCommand;
 use lightcone_model::features::export::{ExportCommand, QuickExport, printable_figure_html};
 use lightcone_model::features::guide::GuideCommand;
 use lightcone_model::features::program::{ProgramCommand, current_rejected_edit};
@@ -285,6 +287,86 @@ fn a_program_that_has_never_loaded_shows_no_other_run() {
     tab.run(ProgramCommand::Edit(corrected.into()).into());
     tab.run(BranchCommand::Undo.into());
     assert_eq!(saved(&tab.browser, Kind::Program)[0].body(), corrected);
+}
+
+#[test]
+fn a_program_has_one_card_with_its_tests_or_processes() {
+    const ECHO: &str = "from anysystem import Process\nclass Echo(Process):\n    \
+                        def __init__(self, name): pass\n    \
+                        def on_local_message(self, msg, ctx): pass\n";
+    const PROCESSES: &str = r#"[{"name":"ada","class":"Echo","args":["x"]}]"#;
+    let attached = |tab: &Tab| {
+        let program = tab.session().document.program().unwrap();
+        (program.tests, tab.session().run().names().len())
+    };
+    let with_tests = ProgramCommand::OpenFiles(vec![crate::program_tests::TESTS.into()]);
+    let with_processes = ProgramCommand::SetProcesses(PROCESSES.into());
+    for (source, command) in [
+        (crate::program_tests::LOCK, with_tests),
+        (ECHO, with_processes),
+    ] {
+        let mut tab = Tab::open("");
+        tab.open_file("mine.py", source);
+        let before = attached(&tab);
+        tab.run(command.into());
+        let expected = attached(&tab);
+        assert_ne!(expected, before);
+
+        // They also outlast a text that does not load.
+        for text in [source, "class Unfinished"] {
+            tab.run(ProgramCommand::Edit(text.into()).into());
+            reopen(&mut tab, Kind::Program);
+            tab.run(ProgramCommand::Edit(format!("{source}# mine")).into());
+            tab.wait_ms(1_000.0);
+            assert_eq!(attached(&tab), expected);
+            assert_eq!(tab.page.work.items(None).len(), 1);
+        }
+    }
+}
+
+#[test]
+fn a_branch_is_the_users_whatever_its_name() {
+    let mut tab = Tab::open("");
+    tab.open_file("mine.py", crate::program_tests::LOCK);
+    tab.run(ProgramCommand::Edit(format!("{}# mine", crate::program_tests::LOCK)).into());
+    tab.reload();
+    assert_eq!(saved(&tab.browser, Kind::Run), []);
+    tab.run(BranchCommand::Rename(1, "edit 7".into()).into());
+    tab.wait_ms(1_000.0);
+    assert_eq!(saved(&tab.browser, Kind::Run).len(), 1);
+}
+
+#[test]
+fn a_script_that_is_typed_in_a_guide_outlasts_the_tab() {
+    for link in ["#guide=vector-clocks".into(), assignment_link()] {
+        // The seed makes it more than an attempt at the task.
+        for text in ["P1 sned P2", "seed 7\nP1 send P3 mine"] {
+            let mut tab = Tab::open(&link);
+            tab.wait_until(|tab| tab.page.guide.player.is_some());
+            type_script(&mut tab, "P1 s");
+            type_script(&mut tab, text);
+            reopen(&mut tab, Kind::Run);
+            assert_eq!(tab.session().typed_script(), text);
+        }
+    }
+}
+
+#[test]
+fn an_attempt_at_a_task_outlasts_the_tab_among_the_answers() {
+    let mut tab = Tab::open(&assignment_link());
+    tab.wait_until(|tab| tab.page.guide.player.is_some());
+    tab.perform("P1 send P3");
+    reopen(&mut tab, Kind::Answers);
+    tab.wait_until(|tab| tab.page.guide.player.is_some());
+    assert_eq!(tab.session().run().scenario().acts.len(), 1);
+    assert_eq!(saved(&tab.browser, Kind::Run), []);
+}
+
+#[test]
+fn a_script_with_an_error_is_not_searched() {
+    let mut tab = with_script(FAULTY);
+    tab.run(Command::Explore(ExploreCommand::Start));
+    assert_contains(tab.notice(), "Line 3 of the script has an error");
 }
 
 #[test]

@@ -202,6 +202,29 @@ impl GuidePlayer {
         self.is_other_scenario_open(session) || self.expected_scenario.as_ref().is_some_and(differs)
     }
 
+    /// Whether the run has a script or other words of the user's that the guide would not bring back.
+    pub(crate) fn has_unkept_text(&self, session: &Session) -> bool {
+        let scenario = session.run().scenario();
+        let solutions = self
+            .results
+            .submission
+            .iter()
+            .flat_map(|answer| &answer.solutions);
+        let kept = solutions
+            .chain(&self.results.attempts)
+            .flatten()
+            .map(|run| &run.scenario);
+        // Once the run is an item, all further edits go there too.
+        let is_item = session.document.tree().work.version.get().is_some();
+        let Some(start) = &self.expected_scenario else {
+            return false;
+        };
+        let is_program_task = self.step().programming_task().is_some();
+        !is_program_task
+            && scenario.steps != start.steps
+            && (is_item || kept.into_iter().all(|kept| kept.steps != scenario.steps))
+    }
+
     /// Whether the open lab or scenario is not the step's.
     pub fn is_other_scenario_open(&self, session: &Session) -> bool {
         if self.step().programming_task().is_some() {

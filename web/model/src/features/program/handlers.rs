@@ -1,19 +1,21 @@
 //! Opens and edits programs.
 
+mod saving;
 mod testing;
 mod tests_file;
 
+pub(crate) use saving::{follow_item, save_change};
 pub use testing::TestRun;
 pub(crate) use testing::on_tests_message;
 
 use super::{ProgramCommand, opening_scenario};
 use crate::page::command::Command;
-use crate::page::parts::Part;
 use crate::page::platform::Worker;
 use crate::page::screen::Sheet;
 use crate::page::{Page, PageMode, mark_as_viewed};
+use crate::persistence::migrations;
 use crate::persistence::storage::StorageArea;
-use crate::persistence::work::{Item, Kind, Version, hash};
+use crate::persistence::work::{Attachments, Item, Kind};
 use crate::session::{PlayerCommand, Session};
 use lightcone_base::format::with_thousands;
 use lightcone_engine::Run;
@@ -23,10 +25,9 @@ use lightcone_python_rpc::StopReason;
 use lightcone_scenario::Labs;
 use lightcone_spec::ProgramError;
 use lightcone_split::split_point;
+use saving::keep_typed_text;
 use std::rc::Rc;
 
-/// The text in this tab's editor until it has loaded. The URL has the last version that did.
-const REJECTED_EDIT_STORAGE_KEY: &str = "lightcone.editor";
 /// Runs in the place of a program that has not loaded even once. It does nothing.
 const BLANK_PROGRAM: &str = "\"\"\"No run yet\"\"\"\n\n\nclass Process:\n    pass\n";
 const CODE_CHOICE_STORAGE_KEY: &str = "lightcone.code";
@@ -82,6 +83,7 @@ pub(crate) fn handle(page: &mut Page, command: ProgramCommand) {
         }
 
         ProgramCommand::Open(text) => open_program(page, text),
+        ProgramCommand::OpenSaved(item) => open_as(page, item.body(), Some(*item)),
         ProgramCommand::OpenFiles(texts) => tests_file::open_files(page, texts),
         ProgramCommand::OpenLatest => {
             let latest = page.work.newest(Kind::Program).map(|item| item.body());
@@ -133,7 +135,10 @@ pub(crate) fn handle(page: &mut Page, command: ProgramCommand) {
                 return;
             };
             match (PYTHON.load_with_tests)(program.source, Some(&json), program.tests) {
-                Ok(lab) => rebuild_with_program(page, lab),
+                Ok(lab) => {
+                    rebuild_with_program(page, lab);
+                    save_change(page);
+                }
                 Err(error) => page.notices.error(error.message),
             }
         }
@@ -203,8 +208,12 @@ pub(crate) fn show_interrupted_link_program(page: &mut Page) -> bool {
 
 /// The first scenario of a program, or of the blank one if it does not load.
 #[split_point("tools")]
-pub(crate) fn opening_session(labs: Labs, text: &str) -> Result<Session, String> {
-    let loaded = (PYTHON.load)(text, None).or_else(|_| (PYTHON.load)(BLANK_PROGRAM, None));
+pub(crate) fn opening_session(
+    labs: Labs,
+    text: &str,
+    attachments: &Attachments,
+) -> Result<Session, String> {
+    let loaded = load(text, attachments).or_else(|_| (PYTHON.load)(BLANK_PROGRAM, None));
     let lab = loaded.map_err(|error| error.message)?;
     let scenario = labs.parse(&opening_scenario(lab.spec()).json());
     Ok(Session::open_ended(
@@ -213,8 +222,21 @@ pub(crate) fn opening_session(labs: Labs, text: &str) -> Result<Session, String>
     ))
 }
 
+fn load(text: &str, attachments: &Attachments) -> Result<&'static dyn Lab, ProgramError> {
+    let Attachments { processes, tests } = attachments;
+    (PYTHON.load_with_tests)(text, processes.as_deref(), tests.as_deref())
+}
+
+/// Opening the same text twice makes one item.
 fn open_program(page: &mut Page, text: String) {
-    let mut session = match opening_session(page.labs(), &text) {
+    let known = page.work.find_text(Kind::Program, &text);
+    open_as(page, text, known);
+}
+
+/// `item` has this text. Without one, a text of the user's own becomes a new item.
+fn open_as(page: &mut Page, text: String, item: Option<Item>) {
+    let (version, attachments) = item.map(|item| (item.version, item.attachments)).unzip();
+    let mut session = match opening_session(page.labs(), &text, &attachments.unwrap_or_default()) {
         Ok(session) => session,
         Err(problem) => {
             let sentence = format!("The program cannot be opened: {problem}.");
@@ -224,9 +246,12 @@ fn open_program(page: &mut Page, text: String) {
     if text == guide::initial_program() {
         mark_as_viewed(&mut session);
     } else if !is_example(&text) {
-        let known = page.work.find_revision(Kind::Program, hash(&text));
-        let version = known.unwrap_or_else(|| page.work.save(Item::program(&text), None));
-        session.document.tree().work.program.set(Some(version));
+        let save = || {
+            page.work
+                .save(Item::program(&text, Attachments::default()), None)
+        };
+        let link = &session.document.tree().work;
+        link.program.set(Some(version.unwrap_or_else(save)));
     }
     page.open_session(session);
     set_code_choice(page, None);
@@ -247,79 +272,6 @@ fn is_example(text: &str) -> bool {
     examples::ALL.iter().any(|example| example.source == text)
 }
 
-/// `None` unless the open run has a program.
-fn editor_text(page: &Page) -> Option<String> {
-    let running = page.store.read().document.program()?.source;
-    let shown = current_rejected_edit(page).map_or(running, |rejected| &rejected.text);
-    Some(page.program.typed.as_deref().unwrap_or(shown).into())
-}
-
-/// Saves the editor's text as work, and for a reload.
-fn keep_typed_text(page: &mut Page, text: String) {
-    let (Some(before), Some(program)) = (editor_text(page), page.store.read().document.program())
-    else {
-        return;
-    };
-    let link = Rc::clone(&page.store.read().document.tree().work);
-    let seen = link.program.get();
-    if seen.is_some() || !is_example(&text) {
-        let version = page
-            .work
-            .save_text_edit(Item::program(&text), &before, seen);
-        link.program.set(Some(version));
-    }
-    keep_for_reload(page, (text != program.source).then_some(&text));
-    page.program.typed = Some(text);
-}
-
-/// Saves the text that Undo or Redo has brought into the editor.
-pub(crate) fn after_undo(page: &Page) {
-    let seen = page.store.read().document.tree().work.program.get();
-    if let Some(seen) = seen {
-        save_editor_text(page, seen);
-    }
-}
-
-#[split_point("tools")]
-fn save_editor_text(page: &Page, seen: Version) {
-    if let Some(text) = editor_text(page)
-        && text != BLANK_PROGRAM
-    {
-        let version = page.work.save(Item::program(&text), Some(seen));
-        page.store
-            .read()
-            .document
-            .tree()
-            .work
-            .program
-            .set(Some(version));
-    }
-}
-
-/// Shows the saved program as it is now. It may have been edited in another tab, or in a later
-/// entry of the browser's history.
-pub(crate) fn follow_item(page: &mut Page) {
-    let link = Rc::clone(&page.store.read().document.tree().work);
-    // A saved run has its own copy of the program.
-    if let (Some(seen), None) = (link.program.get(), link.version.get())
-        && page.platform.has_part(Part::Interpreter)
-        && let Some(item) = page.work.current(Kind::Program, seen.id)
-    {
-        link.program.set(Some(item.version));
-        if editor_text(page).is_some_and(|shown| shown != item.body()) {
-            apply_program_source(page, item.body());
-            page.after_change();
-        }
-    }
-}
-
-fn keep_for_reload(page: &Page, text: Option<&str>) {
-    if !page.mode.is_embedded() {
-        let storage = page.platform.storage();
-        storage.replace(StorageArea::Session, REJECTED_EDIT_STORAGE_KEY, text);
-    }
-}
-
 fn edit_program(page: &mut Page, text: String) {
     if page.store.read().document.program().is_none() {
         return;
@@ -334,17 +286,21 @@ fn edit_program(page: &mut Page, text: String) {
 }
 
 /// Runs the text in place of the current program, or keeps it in the editor with its error.
-#[split_point("tools")]
 pub(crate) fn apply_program_source(page: &mut Page, text: String) {
+    apply_with(page, text, saving::attachments(page));
+}
+
+#[split_point("tools")]
+fn apply_with(page: &mut Page, text: String, mut attachments: Attachments) {
     let Some(program) = page.store.read().document.program() else {
         return;
     };
     page.platform.take_stopped_load();
-    let mut loaded = (PYTHON.load_with_tests)(&text, program.processes, program.tests);
+    let mut loaded = load(&text, &attachments);
     let mut stopped = page.platform.take_stopped_load();
     // The chosen processes may name a class that no longer exists.
-    if loaded.is_err() && program.processes.is_some() && stopped.is_none() {
-        loaded = (PYTHON.load_with_tests)(&text, None, program.tests);
+    if loaded.is_err() && stopped.is_none() && attachments.processes.take().is_some() {
+        loaded = load(&text, &attachments);
         stopped = page.platform.take_stopped_load();
     }
     match loaded {
@@ -368,7 +324,6 @@ pub(crate) fn apply_program_source(page: &mut Page, text: String) {
 }
 
 fn set_rejected_edit(page: &mut Page, rejected: Option<RejectedEdit>) {
-    keep_for_reload(page, rejected.as_ref().map(|rejected| &*rejected.text));
     page.program.typed = None;
     page.program.rejected_edit = rejected.map(Rc::new);
 }
@@ -389,7 +344,7 @@ fn rebuild_with_program(page: &mut Page, lab: &'static dyn Lab) {
     }
 }
 
-/// After a reload, restores the editor and a text that did not load. On a phone, shows that a link
+/// After a reload, restores the editor. On a phone, shows that a link
 /// contains a program.
 pub(crate) fn restore_editor(page: &mut Page) {
     if page.mode == PageMode::Normal
@@ -397,9 +352,9 @@ pub(crate) fn restore_editor(page: &mut Page) {
         && !page.url.awaits_program
     {
         if page.platform.is_reload_or_history_navigation() {
-            let [text, choice] = [REJECTED_EDIT_STORAGE_KEY, CODE_CHOICE_STORAGE_KEY]
-                .map(|key| page.platform.storage().read(StorageArea::Session, key));
-            if let Some(text) = text {
+            let storage = page.platform.storage();
+            let choice = storage.read(StorageArea::Session, CODE_CHOICE_STORAGE_KEY);
+            if let Some(text) = migrations::take_program_draft(storage) {
                 apply_program_source(page, text);
             }
             set_code_choice(page, choice.and_then(|choice| choice.parse().ok()));

@@ -417,6 +417,7 @@ fn experiment_policy(command: &ExperimentCommand) -> Policy<'static> {
         C::Open(Some(text)) => {
             TOOL.with_program_if(contains_program(text) || names_gallery_program(text))
         }
+        C::OpenSaved(item) => experiment_policy(&C::Open(Some(item.body()))),
         C::Type(text) => TOOL.with_program_if(names_gallery_program(text)),
         C::Open(None)
         | C::Close
@@ -536,6 +537,7 @@ fn program_policy(command: &ProgramCommand) -> Policy<'static> {
         },
         C::GoToLine(_) | C::OpenFailure(_) => runs_python.needing_whole_run(),
         C::Open(_)
+        | C::OpenSaved(_)
         | C::OpenFiles(_)
         | C::OpenLatest
         | C::OpenGuide

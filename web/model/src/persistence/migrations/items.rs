@@ -6,7 +6,7 @@
 use crate::persistence::share_link::{holds_run, lab_id_in_json};
 use crate::persistence::storage::Storage;
 use crate::persistence::storage::StorageArea::{Local, Session};
-use crate::persistence::work::{Item, Kind, Version, hash, text_field};
+use crate::persistence::work::{Attachments, Item, Kind, Version, hash, text_field};
 use lightcone_base::json::{InputError, JsonValue, list};
 use serde_json::value::RawValue;
 
@@ -76,11 +76,15 @@ fn read(key: &str, entry: &str) -> Option<Item> {
         Kind::Run if key == LAST_RUN_KEY => return read_last_run(entry),
         Kind::Run => return Item::parse(entry).or_else(|| read_listed_run(entry).ok()),
         Kind::Answers => return Some(read_answers(&key[ANSWERS_PREFIX.len()..], entry)),
-        Kind::Program => Item::program(&JsonValue::parse(entry).ok()?.string().ok()?),
+        Kind::Program => {
+            let source = JsonValue::parse(entry).ok()?.string().ok()?;
+            Item::program(&source, Attachments::default())
+        }
         Kind::Experiment => Item::new(kind, "Your last experiment", entry),
         Kind::Report | Kind::Sheet => Item::document(kind, entry),
         Kind::Exercise | Kind::Guide | Kind::Challenges | Kind::Note => Item::new(kind, "", entry),
     };
+    item.edition = None;
     item.version.id = hash(if kind == Kind::Program { entry } else { key });
     // Parsing a report would make the first download larger.
     item.has_program = kind == Kind::Report && entry.contains("\"is_program\":true");

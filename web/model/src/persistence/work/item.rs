@@ -9,6 +9,9 @@ use xxhash_rust::xxh64::xxh64;
 
 pub(super) const KEY_PREFIX: &str = "lightcone.work.";
 
+/// The edition of the script language that this page writes.
+pub(crate) const SCRIPT_EDITION: u64 = 5;
+
 pub(crate) fn hash(text: &str) -> u64 {
     xxh64(text.as_bytes(), 0)
 }
@@ -76,6 +79,14 @@ impl fmt::Display for Version {
     }
 }
 
+/// What the user has chosen for a program, besides its text.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub(crate) struct Attachments {
+    /// `setup.processes` as JSON.
+    pub processes: Option<String>,
+    pub tests: Option<String>,
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub struct Item {
     pub version: Version,
@@ -93,6 +104,9 @@ pub struct Item {
     pub(crate) alias: u64,
     /// The value of `guide=` that answers belong to.
     pub(crate) guide: String,
+    /// The edition of the script language in its body. Releases did not record it.
+    pub(in crate::persistence) edition: Option<u64>,
+    pub(crate) attachments: Attachments,
     body: Rc<str>,
     is_packed: bool,
 }
@@ -113,6 +127,8 @@ impl Item {
             has_program: false,
             alias: 0,
             guide: String::new(),
+            edition: Some(SCRIPT_EDITION),
+            attachments: Attachments::default(),
             body: body.into(),
             is_packed: false,
         }
@@ -124,9 +140,17 @@ impl Item {
         Item::new(kind, title.as_deref().unwrap_or("Untitled"), json)
     }
 
-    pub(crate) fn program(source: &str) -> Item {
+    pub(crate) fn program(source: &str, attachments: Attachments) -> Item {
         let title = lightcone_program::examples::summary(source).title;
-        Item::new(Kind::Program, &title, source)
+        let mut item = Item::new(Kind::Program, &title, source);
+        for text in [&attachments.processes, &attachments.tests]
+            .into_iter()
+            .flatten()
+        {
+            item.version.revision = xxh64(text.as_bytes(), item.version.revision);
+        }
+        item.attachments = attachments;
+        item
     }
 
     pub fn name(&self) -> &str {
@@ -172,8 +196,16 @@ impl Item {
             .int("alias", self.alias)
             .bool("program", self.has_program)
             .bool("packed", self.is_packed || needs_packing);
-        if let Some(ms) = self.saved_at_ms {
-            header.int("saved_at_ms", ms);
+        for (key, number) in [("saved_at_ms", self.saved_at_ms), ("edition", self.edition)] {
+            if let Some(number) = number {
+                header.int(key, number);
+            }
+        }
+        let Attachments { processes, tests } = &self.attachments;
+        for (key, text) in [("processes", processes), ("tests", tests)] {
+            if let Some(text) = text {
+                header.text(key, text);
+            }
         }
         if needs_packing {
             format!("{}\n{}", header.end(), pack(&self.body))
@@ -193,14 +225,17 @@ impl Item {
         let Some(version) = Version::parse(&field.string()?) else {
             return field.error("expected a kind, an id and a revision");
         };
+        let [saved_at_ms, edition] =
+            ["saved_at_ms", "edition"].map(|key| header.take(key)?.int(0, u64::MAX).ok());
+        let [processes, tests] = ["processes", "tests"].map(|key| header.take(key)?.string().ok());
         Ok(Item {
             version,
             title: header.need("title")?.string()?,
             name: header.need("name")?.string()?,
             lab: header.need("lab")?.string()?,
-            saved_at_ms: header
-                .take("saved_at_ms")
-                .and_then(|ms| ms.int(0, u64::MAX).ok()),
+            saved_at_ms,
+            edition,
+            attachments: Attachments { processes, tests },
             has_program: header.need("program")?.bool()?,
             alias: header.need("alias")?.int(0, u64::MAX)?,
             guide: header.need("guide")?.string()?,

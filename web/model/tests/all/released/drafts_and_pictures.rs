@@ -3,9 +3,11 @@
 use super::{
     assert_same_run, expected, finish_loading, fixture, open, parse, restarted_browser, text,
 };
+use crate::experiments::results;
 use crate::helpers::{earlier_versions, saved};
 use crate::reports::editor;
 use crate::tab::Tab;
+use lightcone_model::features::experiment::ExperimentCommand;
 use lightcone_model::features::script;
 use lightcone_model::features::start::WorkCommand;
 use lightcone_model::persistence::storage::{Storage, StorageArea};
@@ -18,6 +20,34 @@ fn links_of_the_fourth_edition_give_the_same_runs() {
     for file in ["ack.link", "addresses.link", "interest.link"] {
         let name = format!("0113c974/{file}");
         assert_same_run(&mut open(&name), &name);
+    }
+}
+
+#[test]
+fn an_experiment_keeps_its_hexadecimal_addresses() {
+    let hit_ratios = |tab: &mut Tab| {
+        let outcomes = results(tab).outcomes.into_iter();
+        let percent = |thousandths: u64| (thousandths / 100) as f64 / 10.0;
+        serde_json::Value::from_iter(
+            outcomes.map(|run| format!("{} %", percent(run.values[0].unwrap()))),
+        )
+    };
+    let expected = &expected("0113c974/experiment.link")["hit_ratios"];
+    let mut linked = open("0113c974/experiment.link");
+    assert_eq!(hit_ratios(&mut linked), *expected);
+    assert_eq!(hit_ratios(&mut Tab::open(&linked.share())), *expected);
+
+    let mut tab = open("0113c974/experiment.storage.json");
+    for _ in 0..2 {
+        tab.close_and_open("");
+        let [item] = &saved(&tab.browser, Kind::Experiment)[..] else {
+            panic!("the experiment has one card");
+        };
+        tab.run(WorkCommand::Open(item.version).into());
+        assert_eq!(hit_ratios(&mut tab), *expected);
+        let text = &tab.page.experiment.text;
+        assert_eq!(text.matches("decimal_addresses").count(), 1);
+        tab.run(ExperimentCommand::Type(format!("{text}# mine\n")).into());
     }
 }
 

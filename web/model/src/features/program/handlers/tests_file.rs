@@ -1,5 +1,6 @@
 //! Tells tests files from programs, and attaches them to the open program.
 
+use super::saving::{save_change, seen_version};
 use super::testing::lacks_rules;
 use super::{
     apply_program_source, close_tests, current_rejected_edit, open_program, rebuild_with_program,
@@ -118,12 +119,15 @@ fn switch_to(page: &mut Page, lab: &'static dyn Lab) {
     if is_graded_run {
         // The graded run stays open, and the real rules now check it.
         rebuild_with_program(page, lab);
-    } else {
-        page.open_scenario_json(&lab.spec().scenarios[0].json());
+    } else if let Some(session) = page.parse_session(&lab.spec().scenarios[0].json()) {
+        // It is still the same item.
+        session.document.tree().work.program.set(seen_version(page));
+        page.open_session(session);
     }
 
     if let Some(text) = rejected_text {
         apply_program_source(page, text);
     }
+    save_change(page);
     page.screen.sheet = Sheet::Code;
 }
