@@ -31,8 +31,8 @@ async function wordFor(field: Locator): Promise<string> {
   const text = await textOf(field);
   // The clocks that the processes start with.
   if (text === '{}') return '{"P1":[7,0,0]}';
-  // A process's arguments are JSON.
-  if ((await field.getAttribute('aria-label')) === 'Arguments') return String(++wordCount);
+  // A process's arguments are JSON, and its name must not be the next one's number.
+  if (await field.evaluate((element) => element.closest('.program-processes') !== null)) return String(100 + ++wordCount);
   const number = Number(text || NaN);
   if (!Number.isNaN(number)) return String(number + 1);
   // A figure's labels must keep their numbers, and get no others.
