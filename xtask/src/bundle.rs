@@ -116,32 +116,10 @@ struct Bundler<'a> {
 }
 
 impl Bundler<'_> {
-    /// Returns the page without its `data-trunk` links. The style sheets become one, since a
-    /// browser may fetch only six files at a time.
+    /// Returns the page without its `data-trunk` links.
     fn build_assets(self) -> Result<String, String> {
-        const STYLES_MARK: &str = "<!--styles-->";
-        let mut styles = Vec::new();
-        let page = replace_links(&files::read_text(&self.root.join("index.html"))?, |link| {
-            if link.get("rel")? != "css" {
-                return self.build_asset(link);
-            }
-            styles.push(files::read_text(&self.root.join(link.get("href")?))?);
-            Ok(if styles.len() == 1 {
-                STYLES_MARK.into()
-            } else {
-                String::new()
-            })
-        })?;
-        let file = write_with_hash(
-            self.site,
-            "style.css".as_ref(),
-            styles.join("\n").as_bytes(),
-        )?;
-        Ok(page.replacen(
-            STYLES_MARK,
-            &format!("<link rel=\"stylesheet\" href=\"./{file}\">"),
-            1,
-        ))
+        let page = files::read_text(&self.root.join("index.html"))?;
+        replace_links(&page, |link| self.build_asset(link))
     }
 
     /// Builds one asset and returns the HTML that replaces its link.
@@ -149,14 +127,22 @@ impl Bundler<'_> {
         let source = self.root.join(link.get("href")?);
         match link.get("rel")? {
             "copy-file" => {
-                let folder = self
-                    .site
-                    .join(link.get("data-target-path").unwrap_or_default());
-                files::copy(
-                    &source,
-                    &folder.join(source.file_name().unwrap_or_default()),
-                )?;
+                let name = source.file_name().unwrap_or_default();
+                files::copy(&source, &self.site.join(name))?;
                 Ok(String::new())
+            }
+            // Only trunk's site needs the style sheets as separate files.
+            "copy-dir" if source.ends_with("styles") => Ok(String::new()),
+            "copy-dir" => {
+                let folder = self.site.join(source.file_name().unwrap_or_default());
+                for name in files::source_names(&source)? {
+                    files::copy(&source.join(&name), &folder.join(name))?;
+                }
+                Ok(String::new())
+            }
+            "css" => {
+                let file = write_with_hash(self.site, &source, join_imports(&source)?.as_bytes())?;
+                Ok(format!("<link rel=\"stylesheet\" href=\"./{file}\">"))
             }
             "icon" => {
                 let file = write_with_hash(self.site, &source, &files::read(&source)?)?;
@@ -165,17 +151,39 @@ impl Bundler<'_> {
                     link.get("type")?
                 ))
             }
-            // With `async`, it does not wait for the app's script.
-            "inline" => Ok(format!(
-                "<script type=\"module\" async>{}</script>",
-                files::read_text(&source)?
-            )),
+            "inline" => {
+                let text = files::read_text(&source)?;
+                Ok(if link.get("href")?.ends_with(".css") {
+                    format!("<style>{text}</style>")
+                } else if link.get("type") == Ok("module") {
+                    // With `async`, it does not wait for the app's script.
+                    format!("<script type=\"module\" async>{text}</script>")
+                } else {
+                    format!("<script>{text}</script>")
+                })
+            }
             "rust" => self.build_wasm(link),
             other => Err(format!(
                 "index.html: xtask does not support rel=\"{other}\""
             )),
         }
     }
+}
+
+/// A style sheet with the files that it imports, since a browser may fetch only six at a time.
+fn join_imports(sheet: &Path) -> Result<String, String> {
+    let mut joined = String::new();
+    for line in files::read_text(sheet)?.lines() {
+        match line
+            .strip_prefix("@import \"")
+            .and_then(|rest| rest.strip_suffix("\";"))
+        {
+            Some(file) => joined += &files::read_text(&sheet.with_file_name(file))?,
+            None => joined += line,
+        }
+        joined.push('\n');
+    }
+    Ok(joined)
 }
 
 /// A link's attributes.
@@ -264,7 +272,7 @@ mod tests {
             Ok(String::new())
         });
         assert!(page.is_ok_and(|page| !page.contains("data-trunk")));
-        let known = ["copy-file", "css", "icon", "inline", "rust"];
+        let known = ["copy-dir", "copy-file", "css", "icon", "inline", "rust"];
         assert!(
             kinds.len() > 10 && kinds.iter().all(|kind| known.contains(&kind.as_str())),
             "{kinds:?}"

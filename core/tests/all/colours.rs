@@ -54,7 +54,7 @@ fn read(path: &str) -> String {
 
 /// The CSS colour variables of the light and dark themes.
 fn properties() -> [BTreeMap<String, String>; 2] {
-    let text = read("static/style.css");
+    let text = read("static/styles/base.css");
     ["\n:root {", "\n:root[data-theme=\"dark\"] {"].map(|head| {
         let mut found = BTreeMap::new();
         for (at, _) in text.match_indices(head) {
@@ -323,7 +323,7 @@ fn what_is_computed_agrees_with_known_values() {
 
 #[test]
 fn the_outline_has_the_colours_of_the_page() {
-    let html = read("index.html");
+    let html = read("static/boot/skeleton.css");
     let pairs = [
         ("sheet", "paper"),
         ("desk", "ground"),
@@ -349,7 +349,7 @@ fn the_outline_has_the_colours_of_the_page() {
 /// Use a class instead. Print styles are exempt, since a printed page does not change.
 #[test]
 fn no_style_looks_for_what_is_inside() {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../static");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../static/styles");
     let files = std::fs::read_dir(folder)
         .expect("the static folder is readable")
         .flatten()

@@ -22,7 +22,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 const DELAYS_MS: [u64; 3] = [10, 50, 200];
-/// Maximum height of an entry; must match static/system.css.
+/// Maximum height of an entry; must match static/styles/system.css.
 const ENTRY_HEIGHT_PX: usize = 44;
 /// Height of the link form.
 const LINK_FORM_HEIGHT_PX: usize = 470;

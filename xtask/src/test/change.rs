@@ -233,7 +233,7 @@ mod tests {
         for (file, affected, specs) in [
             ("core/tests/all/cut.rs", "lightcone-core", ""),
             ("docs/using.md", "lightcone", ""),
-            ("static/guide.css", "", "guide smoke"),
+            ("static/styles/guide.css", "", "guide smoke"),
             ("e2e/tests/why.spec.ts", "", "smoke why"),
         ] {
             let change = change(file);

@@ -9,7 +9,7 @@ use lightcone_trace::hints::Hue;
 pub const CAUSE_HUES: [Hue; 4] = [Hue::Grey, Hue::Blue, Hue::Green, Hue::Amber];
 /// Narrower bars distinguish false sharing without relying on colour.
 const CAUSE_WIDTHS: [f32; 4] = [1.0, 1.0, 1.0, 0.6];
-/// The other causes differ in lightness. `static/memory.css` has the same values for the legend.
+/// The other causes differ in lightness. `static/styles/memory.css` has the same values for the legend.
 const CAUSE_ALPHAS: [f32; 4] = [0.35, 0.6, 1.0, 1.0];
 const HEIGHT: f32 = 54.0;
 

@@ -13,7 +13,7 @@ const CURRENT_ROWS: [&str; 2] = ["tr.current tr.ran", "tr.current"];
 const INNER_TABLE_NAMES: &str = "tr:has(tr) > th > button";
 /// An area that holds one table with all its rows, and not only those near the cursor.
 const WHOLE_TABLE: &str = ".with-rows, .counted";
-/// The attribute of a pane's header that static/panes.css shows, and the width that it needs.
+/// The attribute of a pane's header that static/styles/panes.css shows, and the width that it needs.
 const ROWS_NOTE: &str = "data-rows";
 const ROWS_NOTE_PX: f64 = 140.0;
 /// A table of up to this many rows, such as one for each server, shrinks to show them all.

@@ -19,7 +19,7 @@ const STRIDE_PX: i32 = 300;
 /// The widest heading of a lane, and the narrowest that has a button.
 const HEADING_WIDTH_MAX_PX: f32 = 130.0;
 const BUTTON_WIDTH_MIN_PX: f32 = 53.0;
-/// These two must match static/rows.css. The second is a step's number with the room around it.
+/// These two must match static/styles/rows.css. The second is a step's number with the room around it.
 const TRACK_LINE_PX: usize = 15;
 const TRACK_LINES_MAX: usize = 3;
 const NAME_FONT_PX: f32 = 12.5;

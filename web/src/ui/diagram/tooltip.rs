@@ -10,7 +10,7 @@ use yew::prelude::*;
 
 /// Distance from the event, in pixels.
 const OFFSET_PX: f32 = 16.0;
-/// Maximum width in pixels; must match static/style.css.
+/// Maximum width in pixels; must match static/styles/base.css.
 const WIDTH_MAX_PX: f32 = 260.0;
 
 /// The tooltip opens upwards for an event below this fraction of the canvas's height.

@@ -13,7 +13,7 @@ use lightcone_model::features::log_viewer::{
 use lightcone_model::page::command::Command;
 use yew::prelude::*;
 
-/// Maximum width of a tooltip; must match static/style.css.
+/// Maximum width of a tooltip; must match static/styles/base.css.
 const TOOLTIP_WIDTH_PX: f32 = 260.0;
 
 /// `canvases` and `scenes` are for the current and the compared execution.

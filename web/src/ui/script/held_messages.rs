@@ -13,7 +13,7 @@ use lightcone_script::MessageFate;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// The height of a message with its gap, and that of the heading; must match static/script.css.
+/// The height of a message with its gap, and that of the heading; must match static/styles/script.css.
 const ROW_PX: f32 = 28.0;
 const HEADING_PX: f32 = 24.0;
 
