@@ -2,7 +2,7 @@
 
 use crate::terminal::{Context, Failure, bail, did_you_mean, input_error, shell_quote, warn};
 use lightcone_base::decode::{BYTES_MAX, Decoder, check_size};
-use lightcone_base::json::repair;
+use lightcone_base::json::strip_comments;
 use lightcone_diagram::svg::extract_scenario;
 use lightcone_diagram::unmatched_labels;
 use lightcone_export::picture::source::decode_source;
@@ -377,9 +377,9 @@ fn parse_scenario(name: &str, source: String) -> Result<Scenario, Failure> {
         return Err(parse_failure(name, &source, FileKind::Svg, message));
     }
 
-    let repaired =
-        repair(&source).map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
-    let scenario = lightcone_labs::parse(&repaired.text)
+    let json =
+        strip_comments(&source).map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
+    let scenario = lightcone_labs::parse(&json)
         .map_err(|e| parse_failure(name, &source, FileKind::Scenario, e))?;
     // The other fields would give a run that lacks the user's last lines.
     if let Some(text) = scenario.faulty_script() {
@@ -387,7 +387,6 @@ fn parse_scenario(name: &str, source: String) -> Result<Scenario, Failure> {
             .map(|compiled| compiled.scenario)
             .map_err(|e| Failure::Input(format!("{name}: its script has an error at {e}")));
     }
-    warn_about(name, repaired.notes);
     warn_about(name, scenario.warnings());
     Ok(scenario)
 }

@@ -17,7 +17,7 @@ pub mod json {
     #[doc(hidden)]
     pub use lightcone_base::json::{
         JsonValue, ObjectReader, PAYLOAD_BYTES_MAX, PAYLOAD_DEPTH_MAX, Payload, humanize, list,
-        millis_text, pretty, probability_text, quote, repair, split_records,
+        millis_text, pretty, probability_text, quote, split_records,
     };
 
     // Former names.

@@ -21,7 +21,7 @@ test('pasted text, histories and a compressed UTF-16 log open, each with its rem
     // Firefox ignores clipboardData in the constructor of a ClipboardEvent.
     document.body.dispatchEvent(Object.assign(new Event('paste', { bubbles: true }), { clipboardData: { getData: () => text } }));
   }, '```json\n{ “format”: “lightcone/1”, “lab”: “mesi” }\n```');
-  await expect(page.locator('.notice')).toContainText('despite a Markdown fence (line 1), curly quotes (line 2)');
+  await expect(page.locator('.notice')).toContainText('Line 1 is a Markdown fence');
 
   await open(page, 'history.txt', history(':write\t1', ':read\tnil'));
   await expect(page.locator('.verdicts')).toContainText('linearizable no');

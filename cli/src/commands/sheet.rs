@@ -4,7 +4,7 @@ use crate::input::{read_bytes, read_text, warn_about};
 use crate::output::{check_outputs, is_stdout, write_file};
 use crate::picture::PDF_FONTS;
 use crate::terminal::{Context, Failure, bail, file_error, input_error};
-use lightcone_base::json::repair;
+use lightcone_base::json::strip_comments;
 use lightcone_diagram::theme::Theme;
 use lightcone_exercises::sheet::{
     ClassSheets, Roster, RosterColumns, SheetSpec, decode_class_list,
@@ -86,9 +86,8 @@ pub(crate) fn command(options: &Options) -> Result<(), Failure> {
     let exporters = exporters.collect::<Result<Vec<_>, _>>()?;
 
     // Read the sheet's file. The options override what it says about the class list.
-    let repaired = repair(&read_text(file)?).in_file(file)?;
-    let mut spec = SheetSpec::parse(&repaired.text).in_file(file)?;
-    warn_about(&file.to_string_lossy(), repaired.notes);
+    let json = strip_comments(&read_text(file)?).in_file(file)?;
+    let mut spec = SheetSpec::parse(&json).in_file(file)?;
     if let Some(path) = names {
         spec.names = read_class_list(path)?;
         spec.columns = RosterColumns::default();

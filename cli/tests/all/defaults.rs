@@ -130,6 +130,13 @@ fn no_figure_and_no_handout_has_anything_private() {
 
 #[test]
 #[ignore = "reads the data beside the project"]
+fn a_class_list_in_a_code_page_keeps_its_names() {
+    let key = printed("sheet week3.sheet.json --names 8-code-page/polish.csv --answers -");
+    assert!(key.contains("Łucja Żółwińska"), "{key}");
+}
+
+#[test]
+#[ignore = "reads the data beside the project"]
 fn a_query_counts_whole_words() {
     assert!(printed("guide 9-substring/lesson.md").contains("answer: 1\n"));
 }

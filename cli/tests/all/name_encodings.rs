@@ -4,8 +4,6 @@ use crate::common::{lightcone_command, stderr, stdout, temp_path};
 use encoding_rs::WINDOWS_1252;
 use lightcone_base::table::read_csv;
 use std::fs;
-use yore::CodePage;
-use yore::code_pages::{CP737, CP850, CP852, CP857};
 
 const ASSIGNMENT: &str = "---\ntitle: T\nkind: assignment\n---\n## Crash\n```do\nload vector-clocks/textbook\n```\n\
     ```check\nuntil: where 1 down\nallow: crash\nshow: act crash P1\n```\n";
@@ -50,40 +48,9 @@ fn assert_decoded(folder: &str, names: &str, encode: impl Fn(&str) -> Vec<u8>) {
 }
 
 #[test]
-fn names_in_dos_code_pages_are_decoded() {
-    let classes: [(&dyn CodePage, &str); 4] = [
-        (
-            &CP850,
-            "Müller/Möller.py, Søren/João.py, Weiß/a.py, Weiß/Jääskeläinen.py, Çelik, Émile, \
-             Óscar, Ødegaard, Øystein Håland, Inês Simões, Corrêa, Niccolò Calì, MUÑOZ, Loïc, \
-             Þórður, Tõnu, geändert, Mª José, 1º trabalho, Exercício nº 2, Lê",
-        ),
-        (
-            &CP852,
-            "Michał Wójcik/zadanie.py, Łukasz Nowak, Kamińska, Dąbrowski, Wiśniewska, Paweł, \
-             Małgorzata Woźniak, Jędrzej Żak, Grażyna, Kozłowski/ćwiczenie.py, DĄBROWSKA GRAŻYNA, \
-             Tomáš Černý, Petrović, Szűcs Gábor",
-        ),
-        (
-            &CP857,
-            "Ayşe Yılmaz/ödev.py, İbrahim Öztürk, Çağla Doğan, Barış Şahin, Yıldırım, Aydın, \
-             Oğuz Kılıç, Gülşen, ALİ ERDOĞAN",
-        ),
-        (
-            &CP737,
-            "Γιώργος Παπαδόπουλος/εργασία.py, Μαρία Οικονόμου, Ελένη Βλάχου, Άννα Παππά, \
-             Νίκος/lock.py, ΔΗΜΗΤΡΗΣ ΓΕΩΡΓΙΟΥ",
-        ),
-    ];
-    for (page, names) in classes {
-        assert_decoded("dos", names, |name| page.encode_lossy(name, b'?').into());
-    }
-}
-
-#[test]
-fn names_in_other_encodings_are_decoded() {
+fn names_in_a_code_page_are_decoded() {
     for (encoding, names) in [
-        (WINDOWS_1252, "Müller/José.py, Møller, Anaïs"),
+        (WINDOWS_1252, "Müller/José.py, Møller"),
         (encoding_rs::IBM866, "Иванова Мария/lock.py, Денис Кравчук"),
         (encoding_rs::SHIFT_JIS, "田中太郎/課題.py"),
         (encoding_rs::GBK, "王小明/作业.py"),

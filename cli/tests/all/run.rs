@@ -463,7 +463,7 @@ fn a_file_and_standard_input_give_the_same_result() {
     std::fs::write(&path, [0xff, 0xfe, b'{']).expect("the file can be written");
     let garbage = lightcone(&["run", path.to_str().expect("the path is UTF-8")]);
     assert_eq!(exit_code(&garbage), 2);
-    assert!(stderr(&garbage).contains("UTF-16 file is damaged"));
+    assert!(stderr(&garbage).contains("this file is damaged"));
 }
 
 #[test]

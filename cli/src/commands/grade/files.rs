@@ -5,7 +5,7 @@
 //! their paths never reach the file system.
 
 use super::layout::{moodle_student, remove_clutter, split_path};
-use super::names::NameEncoding;
+use super::names::decode_names;
 use crate::terminal::{Context, Failure, warn};
 use flate2::read::DeflateDecoder;
 use lightcone_base::format::with_thousands;
@@ -209,20 +209,14 @@ fn name_paths<'a>(folder: &Path, paths: &'a [PathBuf]) -> Vec<(String, Option<&'
         };
         inside.as_os_str().as_encoded_bytes()
     };
-    let encoding = NameEncoding::detect(paths.iter().map(relative));
-    if let Some(warning) = encoding.warning() {
-        warn(format!("{}: {warning}", folder.display()));
-    }
-
-    let name = |path| {
-        encoding
-            .decode(relative(path))
-            .replace(std::path::MAIN_SEPARATOR, "/")
+    let names = decode_names(&Vec::from_iter(paths.iter().map(relative)), |warning| {
+        warn(format!("{}: {warning}", folder.display()))
+    });
+    let entry = |(name, path): (String, &'a PathBuf)| {
+        let name = name.replace(std::path::MAIN_SEPARATOR, "/");
+        (name, (!path.is_dir()).then_some(path))
     };
-    let entries = paths
-        .iter()
-        .map(|path| (name(path), (!path.is_dir()).then_some(path)))
-        .collect();
+    let entries = names.into_iter().zip(paths).map(entry).collect();
     if folder.is_file() {
         entries
     } else {
@@ -339,14 +333,11 @@ fn list_members(
     }
 
     let warn_here = |warning: String| warn(format!("{path}: {warning}"));
-    let encoding = NameEncoding::detect(members.iter().map(|(name, _)| name.as_slice()));
-    if let Some(warning) = encoding.warning() {
-        warn_here(warning);
-    }
+    let raw_names = Vec::from_iter(members.iter().map(|(name, _)| name.as_slice()));
+    let names = decode_names(&raw_names, warn_here);
 
     let mut named = Vec::new();
-    for (name, location) in members {
-        let name = encoding.decode(&name);
+    for (name, (_, location)) in names.into_iter().zip(members) {
         let is_file = !name.ends_with(['/', '\\']);
         named.push((normalize_member_path(&name), is_file.then_some(location)));
     }

@@ -18,7 +18,6 @@ pub enum TraceError {
 }
 
 /// Turns the pieces of a file into accesses. Memory does not grow with the file.
-#[derive(Debug)]
 pub struct TraceFile {
     decoder: Decoder,
     reader: TraceReader,

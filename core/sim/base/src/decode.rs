@@ -5,6 +5,7 @@ mod binary;
 mod encoding;
 mod lines;
 
+pub use encoding::detect_encoding;
 pub use lines::{normalize_lines, strip_ansi_escapes};
 
 use encoding::Transcoder;
@@ -53,24 +54,19 @@ pub fn truncate_to_bytes(text: &str, max_bytes: usize) -> &str {
     &text[..text.floor_char_boundary(max_bytes)]
 }
 
-/// Decodes a file piece by piece: gzip, then UTF-8, UTF-16 or Windows-1252.
-#[derive(Debug, Default)]
+/// Decodes a file piece by piece: gzip, then its encoding.
+#[derive(Default)]
 pub struct Decoder {
     compression: Compression,
     transcoder: Transcoder,
 }
 
-#[derive(Debug)]
 enum Compression {
     /// Too few bytes have arrived to tell.
     Unknown(Vec<u8>),
     None,
     Gzip(Box<MultiGzDecoder<Vec<u8>>>),
 }
-
-// `Decoder` was released as unwind safe. With the zlib-rs backend, which calamine enables, that is
-// no longer inferred.
-impl std::panic::UnwindSafe for Compression {}
 
 impl Default for Compression {
     fn default() -> Self {
@@ -103,7 +99,7 @@ impl Decoder {
 
     /// Warnings about what has been decoded so far.
     pub fn notes(&self) -> Vec<String> {
-        self.transcoder.warning.iter().cloned().collect()
+        self.transcoder.warnings()
     }
 
     fn push_slice(&mut self, slice: &[u8], out: &mut String) -> Result<(), String> {

@@ -5,13 +5,13 @@
 //! ever), and a payload keeps its source text. Writing is a thin builder, because a trace must come
 //! out byte for byte the same everywhere.
 
+mod comments;
 mod humanize;
-mod repair;
 mod split;
 mod write;
 
+pub use comments::strip_comments;
 pub use humanize::humanize;
-pub use repair::repair;
 pub use split::split_records;
 pub use write::{JsonObject, list, millis_text, pretty, probability_text, quote};
 

@@ -20,7 +20,7 @@ use crate::markdown::{render_block, render_inline};
 use crate::task::{ACTION_KINDS, TaskCheck, TaskCondition};
 use crate::{GuideError, error_at, fail_at};
 use front_matter::{FrontMatter, Introduction};
-use lightcone_base::json::repair;
+use lightcone_base::json::strip_comments;
 use lightcone_scenario::{Audience, Labs, Shared};
 use program_blocks::ProgramBlocks;
 use std::collections::{BTreeMap, BTreeSet};
@@ -348,9 +348,8 @@ impl GuideParser {
             }
             match tag {
                 "scenario" => {
-                    let json = repair(&content())
+                    let json = strip_comments(&content())
                         .map_err(error_at(line))?
-                        .text
                         .trim()
                         .to_string();
                     if !json.starts_with('{') {

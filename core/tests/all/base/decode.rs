@@ -19,6 +19,22 @@ fn windows_1252_is_read_with_a_warning() {
 }
 
 #[test]
+fn the_encoding_is_found_however_late_it_shows() {
+    let start = "A [1,0] sends\n".repeat(10_000);
+    let polish = b"\xa3ucja \xaf\xf3\xb3wi\xf1ska\n";
+    let decoded = decode(&[start.as_bytes(), polish, start.as_bytes()].concat()).expect("text");
+    assert!(decoded.text == format!("{start}Łucja Żółwińska\n{start}"));
+    assert!(matches!(&decoded.notes[..], [note] if note.contains("Windows-1250")));
+}
+
+#[test]
+fn damaged_characters_get_a_warning() {
+    let decoded = decode(b"\xff\xfea\0b").expect("text");
+    assert_eq!(decoded.text, "a\u{fffd}");
+    assert!(matches!(&decoded.notes[..], [note] if note.contains("damaged")));
+}
+
+#[test]
 fn other_formats_and_damaged_files_are_named() {
     let tar = [&[0; 257][..], b"ustar\0"].concat();
     let complete = gzip(b"one line\nand another\n");
@@ -41,7 +57,7 @@ fn other_formats_and_damaged_files_are_named() {
         (b"BZh91AY&SY", "bzip2"),
         (&gzip(&tar), "tar archive"),
         (b"\x7fELF\x02\x01\xff\xff", "binary"),
-        (b"\xff\xfea\0b", "UTF-16"),
+        (&b"a\0".repeat(20), "UTF-16 without a byte order mark"),
     ] {
         assert!(
             decode(bytes).expect_err(expected).contains(expected),
@@ -95,7 +111,7 @@ proptest! {
         compressed: bool,
         piece in prop_oneof![1usize..4, 4usize..900],
     ) {
-        let marked = if mark { format!("\u{feff}{text}") } else { text.clone() };
+        let marked = if mark || encoding > 0 { format!("\u{feff}{text}") } else { text.clone() };
         let mut bytes: Vec<u8> = match encoding {
             0 => marked.into_bytes(),
             1 => marked.encode_utf16().flat_map(u16::to_le_bytes).collect(),

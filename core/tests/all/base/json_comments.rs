@@ -1,55 +1,42 @@
-use lightcone_base::decode::DecodedText;
-use lightcone_base::json::*;
+use lightcone_base::json::strip_comments;
 use serde_json::{Value, json};
 
 #[test]
 fn valid_json_is_unchanged() {
     let text = r#"{"a": "“x” // y /* ``` ,] # ' \" \\", "b": [1, 2]}"#;
-    assert_eq!(
-        repair(text),
-        Ok(DecodedText {
-            text: text.into(),
-            notes: Vec::new()
-        })
-    );
+    assert_eq!(strip_comments(text).as_deref(), Ok(text));
 }
 
 #[test]
-fn repairs_keep_the_value_and_name_the_line() {
-    for (text, note) in [
-        ("{\u{a0}„a“: [“x//y”] }", "curly quotes (line 1)"),
-        (
-            "{\n\"a\": [\"x//y\",], // it's mine\n}",
-            "a trailing comma (line 2), a comment (line 2)",
-        ),
-        (
-            "/* one\ntwo */ {\"a\": [\"x//y\"],}",
-            "a comment (line 1), a trailing comma (line 2)",
-        ),
-        (
-            "Here's one:\n```json\n{\"a\": [\"x//y\"]}\n```\nThen:\n```sh\nls\n```",
-            "fence (line 2)",
-        ),
+fn comments_and_trailing_commas_change_neither_the_value_nor_the_lines() {
+    for text in [
+        "{\n\"a\": [\"x//y\",], // it's mine\n}",
+        "/* one\ntwo: ü */ {\"a\": [\"x//y\"],}",
+        "# mine\n{\"a\": [\"x//y\"]} // no line end",
     ] {
-        let repaired = repair(text).expect(text);
+        let stripped = strip_comments(text).expect(text);
         assert_eq!(
-            serde_json::from_str::<Value>(&repaired.text).expect(text),
+            serde_json::from_str::<Value>(&stripped).expect(text),
             json!({"a": ["x//y"]})
         );
-        assert!(repaired.notes[0].ends_with(note), "{:?}", repaired.notes);
+        assert_eq!(stripped.lines().count(), text.lines().count(), "{text}");
     }
 }
 
 #[test]
-fn ambiguous_text_is_refused_with_its_cause() {
+fn pasted_text_is_refused_with_its_line_and_cause() {
     for (text, expected) in [
-        ("{“a”: “the “best” one”}", "curly quotes"),
-        ("{\"a\": \"x”, \"b\": 1}", "curly quotes"),
-        ("```\n{}\n```\n```\n{}\n```", "fence, found 2"),
-        ("{\n/* open", "line 2: this comment"),
-        ("{'a': 1}", "single quotes"),
+        ("{\"ü\": 1,\n \"ö\": “x”}", "line 2 has curly quotes"),
+        ("{„a“: 1}", "line 1 has curly quotes"),
+        ("{\n\u{a0}\"a\": 1}", "line 2 has a no-break space"),
+        (
+            "Here is one:\n```json\n{}\n```",
+            "line 2 is a Markdown fence",
+        ),
+        ("{'a': 1}", "line 1 has single quotes"),
         (" \n", "empty"),
     ] {
-        assert!(repair(text).expect_err(text).contains(expected), "{text}");
+        let error = strip_comments(text).expect_err(text);
+        assert!(error.contains(expected), "{text}: {error}");
     }
 }

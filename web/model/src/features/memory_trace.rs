@@ -39,7 +39,7 @@ const COSTLIEST_LINES_MAX: usize = 12;
 /// Length of the shortest valid trace line.
 const LINE_BYTES_MIN: usize = 6;
 /// Bytes read to detect a file's kind.
-pub(crate) const SNIFF_BYTES: f64 = 2_048.0;
+pub(crate) const SNIFF_BYTES: f64 = 8_192.0;
 
 /// The default: a small L1 cache, as documented for `memory-trace`.
 const DEFAULT_CACHE_CONFIG: CacheConfig = CacheConfig {

@@ -9,7 +9,7 @@ use crate::features::log_viewer::to_sentence;
 use crate::features::{experiment, guide, program, script};
 use crate::session::{Session, compare_settings};
 use lightcone_base::format::identifier_to_words;
-use lightcone_base::json::repair;
+use lightcone_base::json::strip_comments;
 use lightcone_scenario::Scenario;
 use lightcone_script::compile;
 use lightcone_script::experiment::is_experiment;
@@ -177,9 +177,9 @@ impl Page {
     /// Opens a scenario from a file. A user's own run is shown at its end.
     #[split_point("tools", Page)]
     pub(crate) fn open_user_scenario(&mut self, text: &str) {
-        match repair(text) {
-            Ok(repaired) => {
-                if let Some(session) = self.parse_session(&repaired.text) {
+        match strip_comments(text) {
+            Ok(json) => {
+                if let Some(session) = self.parse_session(&json) {
                     // A script's session starts at its end already.
                     let seeks_end = session.document.scenario().builtin().is_none()
                         && !session.document.has_script();
@@ -188,13 +188,6 @@ impl Page {
                         self.store.view(|s| s.seek_edge(true));
                     }
                 }
-                self.notices.add_warnings(
-                    repaired
-                        .notes
-                        .iter()
-                        .map(|note| to_sentence(note))
-                        .collect(),
-                );
             }
             Err(error) => self.notices.error(format!(
                 "The file cannot be opened. {}",

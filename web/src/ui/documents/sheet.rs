@@ -9,7 +9,7 @@ use super::{
 use crate::platform;
 use gloo_timers::callback::Timeout;
 use lightcone_base::decode::decode;
-use lightcone_base::json::repair;
+use lightcone_base::json::strip_comments;
 use lightcone_diagram::theme::Theme;
 use lightcone_exercises::sheet::{ClassSheets, SheetSpec, decode_class_list};
 use lightcone_model::Model;
@@ -333,7 +333,7 @@ fn render_buttons(
 }
 
 fn parse_spec_into(spec: &mut SheetSpec, text: String) -> Result<(), String> {
-    *spec = SheetSpec::parse(&repair(&text)?.text).map_err(|error| error.to_string())?;
+    *spec = SheetSpec::parse(&strip_comments(&text)?).map_err(|error| error.to_string())?;
     Ok(())
 }
 

@@ -141,7 +141,7 @@ proptest! {
         let text = generate_log(&steps, prefix, notation, template);
         let bytes: Vec<u8> = match encoding {
             0 => text.bytes().collect(),
-            1 => text.replace('\n', "\r\n").encode_utf16().flat_map(u16::to_le_bytes).collect(),
+            1 => format!("\u{feff}{}", text.replace('\n', "\r\n")).encode_utf16().flat_map(u16::to_le_bytes).collect(),
             _ => text.chars().map(|c| c as u8).collect(),
         };
         let expected = events(&generate_log(&steps, "", NOTATIONS[0], LINE_TEMPLATES[0]));

@@ -158,18 +158,21 @@ pub(super) fn check_signature(head: &[u8]) -> Result<(), String> {
         })
 }
 
-/// Fails if the start of a file that is not UTF-16 has control characters that text would not have.
+/// Fails if the start of a file without a byte order mark has control characters that text would not have.
 pub(super) fn check_control_bytes(head: &[u8]) -> Result<(), String> {
     let is_invalid = std::str::from_utf8(head).is_err_and(|e| e.error_len().is_some());
     // A log may print a few raw bytes, and terminals use those from bell to carriage return, and
     // escape.
     let is_unusual = |byte: &&u8| matches!(byte, 1..=6 | 14..=26 | 28..=31);
+    // A rotated log may start with a run of zeros, which counts once.
+    let zeros = head.array_windows().filter(|[a, b]| *a == 0 && *b != 0);
     // Allow one unusual byte in eight, and eight more so that a short file is not refused.
-    let is_dense = 8 * head.iter().filter(is_unusual).count() > head.len() + 64;
+    let is_dense = 8 * (head.iter().filter(is_unusual).count() + zeros.count()) > head.len() + 64;
     let has_binary_bytes = is_invalid && head.iter().any(|byte| *byte < 7);
     if is_dense || has_binary_bytes {
         return Err(
-            "this is a binary file: only text files can be read, so export it as text or JSON"
+            "this is a binary file, or UTF-16 without a byte order mark: export it as JSON or as \
+             text in UTF-8"
                 .into(),
         );
     }

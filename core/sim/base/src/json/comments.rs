@@ -1,183 +1,43 @@
-//! Repairs JSON that was pasted from a word processor, a chat or source code. Line numbers stay the
-//! same.
+//! Prepares JSON that a person has written or pasted for the strict reader.
 
-use crate::decode::DecodedText;
 use serde::de::IgnoredAny;
 
-const DOUBLE_QUOTES: [char; 6] = ['"', '“', '”', '„', '«', '»'];
-const CURLY_QUOTES_REPAIR: &str = "curly quotes";
-
-/// Removes a Markdown fence, comments and trailing commas, and straightens curly quotes. Valid JSON
-/// is returned unchanged. Other syntax errors are left for the strict reader to report.
+/// Replaces comments and trailing commas by spaces, so that lines and columns stay the same.
 ///
 /// # Errors
-/// If the text is empty or the repair would be a guess.
-pub fn repair(text: &str) -> Result<DecodedText, String> {
+/// If the text is empty, or has the marks of a chat or a word processor. Other syntax errors are left
+/// for the strict reader to report.
+pub fn strip_comments(text: &str) -> Result<String, String> {
     if text.trim().is_empty() {
         return Err("this file is empty".into());
     }
-    let mut repairer = Repairer::default();
-    let unfenced = repairer.strip_markdown_fence(text)?;
-    let mut rest = unfenced.as_str();
-    while let Some(first) = rest.chars().next() {
-        rest = &rest[repairer.copy_token(first, rest)?..];
+    let mut bytes = text.as_bytes().to_vec();
+    json_strip_comments::strip_slice(&mut bytes)
+        .map_err(|_| "a comment or a string is not closed")?;
+    // The library also blanks the line ends within a comment.
+    for (offset, _) in text.match_indices('\n') {
+        bytes[offset] = b'\n';
     }
-    if let Some((_, line)) = repairer
-        .repairs
-        .iter()
-        .find(|(kind, _)| *kind == CURLY_QUOTES_REPAIR)
-        && let Err(e) = serde_json::from_str::<IgnoredAny>(&repairer.out)
-    {
+    let json = String::from_utf8_lossy(&bytes).into_owned();
+    let Err(error) = serde_json::from_str::<IgnoredAny>(&json) else {
+        return Ok(json);
+    };
+
+    let is_fence = |line: &str| line.trim_start().starts_with("```");
+    if let Some(index) = json.lines().position(is_fence) {
+        let line = index + 1;
         return Err(format!(
-            "line {line} has curly quotes, and the JSON is invalid even with straight quotes: {e}"
+            "line {line} is a Markdown fence; keep only the JSON inside it"
         ));
     }
-    let descriptions: Vec<String> = repairer
-        .repairs
-        .iter()
-        .map(|(kind, line)| format!("{kind} (line {line})"))
-        .collect();
-    let note = (!descriptions.is_empty())
-        .then(|| format!("this was read as JSON despite {}", descriptions.join(", ")));
-    Ok(DecodedText {
-        text: repairer.out,
-        notes: note.into_iter().collect(),
-    })
-}
-
-#[derive(Default)]
-struct Repairer {
-    out: String,
-    /// Each kind of repair, with the first line that needed it.
-    repairs: Vec<(&'static str, usize)>,
-    /// The position in `out` of the last character that is not white space.
-    last_token_offset: usize,
-}
-
-impl Repairer {
-    fn line_number(&self, offset: usize) -> usize {
-        1 + self.out[..offset].matches('\n').count()
-    }
-
-    fn record_repair(&mut self, kind: &'static str, offset: usize) {
-        if self.repairs.iter().all(|(recorded, _)| *recorded != kind) {
-            self.repairs.push((kind, self.line_number(offset)));
-        }
-    }
-
-    /// The contents of the fenced block that holds an object, or the whole text if there is no
-    /// fence.
-    fn strip_markdown_fence(&mut self, text: &str) -> Result<String, String> {
-        let is_fence = |line: &&str| {
-            line.trim_start().starts_with("```") || line.trim_start().starts_with("~~~")
-        };
-        let lines: Vec<&str> = text.split('\n').collect();
-        let Some(first) = lines.iter().position(is_fence) else {
-            return Ok(text.into());
-        };
-        self.repairs.push(("a Markdown fence", first + 1));
-        let mut blocks = Vec::new();
-        let mut lines_before = 0;
-        for (n, block) in lines.split(is_fence).enumerate() {
-            // The pieces between fence lines are alternately outside and inside a fence.
-            let is_fenced = n % 2 == 1;
-            if is_fenced && block.iter().any(|line| line.contains('{')) {
-                blocks.push((lines_before, block));
-            }
-            lines_before += block.len() + 1;
-        }
-        match blocks[..] {
-            [(lines_before, block)] => Ok("\n".repeat(lines_before) + &block.join("\n")),
-            _ => Err(format!(
-                "line {}: expected one JSON object in a Markdown fence, found {}",
-                first + 1,
-                blocks.len()
-            )),
-        }
-    }
-
-    /// Copies or repairs the token at the start of `rest`, and returns its length.
-    fn copy_token(&mut self, first: char, rest: &str) -> Result<usize, String> {
-        let offset = self.out.len();
-        if first == '#' || rest.starts_with("//") {
-            self.record_repair("a comment", offset);
-            return Ok(rest.find('\n').unwrap_or(rest.len()));
-        }
-        if let Some(inside) = rest.strip_prefix("/*") {
-            self.record_repair("a comment", offset);
-            let end = inside.find("*/").ok_or_else(|| {
-                format!(
-                    "line {}: this comment is not closed",
-                    self.line_number(offset)
-                )
-            })?;
-            // Replace the comment with spaces, but keep its line breaks.
-            let comment_len = "/*".len() + end + "*/".len();
-            self.out.extend(
-                rest[..comment_len]
-                    .chars()
-                    .map(|c| if c == '\n' { c } else { ' ' }),
-            );
-            return Ok(comment_len);
-        }
-        if DOUBLE_QUOTES.contains(&first) {
-            return Ok(self.copy_string(first, rest));
-        }
-        match first {
-            '\'' | '‘' | '’'
-                if self.out[self.last_token_offset..].starts_with(['{', '[', ',', ':']) =>
-            {
-                return Err(format!(
-                    "line {}: JSON needs double quotes, not single quotes",
-                    self.line_number(offset)
-                ));
-            }
-            _ if first.is_ascii_whitespace() => self.out.push(first),
-            _ if first.is_whitespace() || matches!(first, '\u{200b}' | '\u{feff}') => {
-                self.out.push(' ')
-            }
-            _ => {
-                if matches!(first, '}' | ']') && self.out[self.last_token_offset..].starts_with(',')
-                {
-                    self.record_repair("a trailing comma", self.last_token_offset);
-                    self.out
-                        .replace_range(self.last_token_offset..=self.last_token_offset, " ");
-                }
-                self.last_token_offset = offset;
-                self.out.push(first);
-            }
-        }
-        Ok(first.len_utf8())
-    }
-
-    /// Copies the string at the start of `rest`, and returns its length in bytes. Between straight
-    /// quotes, curly quotes are ordinary text.
-    fn copy_string(&mut self, quote: char, rest: &str) -> usize {
-        self.last_token_offset = self.out.len();
-        self.out.push('"');
-        let mut escaped = false;
-        let mut curly_inside = false;
-        let mut length = rest.len();
-        for (offset, c) in rest.char_indices().skip(1) {
-            let is_quote = DOUBLE_QUOTES.contains(&c);
-            let c_out = if is_quote && quote != '"' { '"' } else { c };
-            self.out.push(c_out);
-            if c_out == '"' && !escaped {
-                length = offset + c.len_utf8();
-                break;
-            }
-            curly_inside |= is_quote && c != '"';
-            escaped = !escaped && c == '\\';
-        }
-        // A string wrongly closed with a curly quote runs on, and ends where JSON does not allow it
-        // to.
-        let overran = curly_inside
-            && !rest[length..]
-                .trim_start()
-                .starts_with([',', ':', '}', ']', '/', '#']);
-        if quote != '"' || overran {
-            self.record_repair(CURLY_QUOTES_REPAIR, self.last_token_offset);
-        }
-        length
-    }
+    let line = error.line();
+    let rest = json.lines().nth(line.saturating_sub(1));
+    let rest = rest.and_then(|text| text.get(error.column().checked_sub(1)?..));
+    let cause = match rest.and_then(|rest| rest.chars().next()) {
+        Some('“' | '”' | '„' | '«' | '»') => "curly quotes, but JSON needs straight ones",
+        Some('\'' | '‘' | '’') => "single quotes, but JSON needs double ones",
+        Some('\u{a0}') => "a no-break space, but JSON needs an ordinary one",
+        _ => return Ok(json),
+    };
+    Err(format!("line {line} has {cause}"))
 }

@@ -3,10 +3,7 @@
 use super::RosterColumns;
 use super::table::RosterTable;
 use crate::spreadsheet::{UncalculatedCell, Worksheet, is_office_file, read_with_formulas};
-use chardetng::{EncodingDetector, Iso2022JpDetection, Utf8Detection};
 use lightcone_base::decode::{DecodedText, decode};
-
-const GZIP_MAGIC: &[u8] = b"\x1f\x8b";
 
 /// The text of a class list that is a text file or a workbook.
 ///
@@ -28,19 +25,7 @@ pub fn decode_class_list(bytes: &[u8]) -> Result<DecodedText, String> {
     } else if start.starts_with(['[', '{']) && start.contains("\":") {
         return Err("this is a JSON file; export the class list as .xlsx or CSV".into());
     }
-    // Only a guessed encoding gives a note.
-    if decoded.notes.is_empty() || bytes.starts_with(GZIP_MAGIC) || is_mostly_utf8(bytes) {
-        return Ok(decoded);
-    }
-    // Excel saves CSV in the system's code page, and does not say which.
-    let mut detector = EncodingDetector::new(Iso2022JpDetection::Deny);
-    detector.feed(bytes, true);
-    let encoding = detector.guess(None, Utf8Detection::Deny);
-    let name = encoding.name().replace("windows", "Windows");
-    Ok(DecodedText {
-        text: encoding.decode_without_bom_handling(bytes).0.into(),
-        notes: vec![format!("this file is not UTF-8 and was read as {name}")],
-    })
+    Ok(decoded)
 }
 
 /// The first sheet with a header for the names, since a cover sheet may come first.
@@ -79,14 +64,4 @@ fn select_worksheet(
         text,
         notes: Vec::from_iter(has_several.then_some(note)),
     })
-}
-
-/// Whether a few rows in another encoding were added to a UTF-8 file.
-fn is_mostly_utf8(bytes: &[u8]) -> bool {
-    let valid = bytes
-        .utf8_chunks()
-        .flat_map(|chunk| chunk.valid().chars())
-        .filter(|c| !c.is_ascii())
-        .count();
-    valid > bytes.utf8_chunks().map(|chunk| chunk.invalid().len()).sum()
 }
