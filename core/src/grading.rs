@@ -1,5 +1,5 @@
 //! Runs the tests of a Python program.
 
-pub use crate::released::grading::{TestReport, TestResult, TestRunner, TestStatus, list_tests};
-
-pub use lightcone_grading::{FailingRun, InputError, SEARCH_TEST};
+pub use lightcone_grading::{
+    FailingRun, InputError, SEARCH_TEST, TestReport, TestResult, TestRunner, TestStatus, list_tests,
+};

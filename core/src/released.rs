@@ -3,7 +3,6 @@
 
 pub(crate) mod export;
 pub(crate) mod file_kind;
-pub(crate) mod grading;
 pub(crate) mod overview;
 pub(crate) mod program;
 pub(crate) mod script;

@@ -401,17 +401,3 @@ def always_fine(processes):
 def finally_idle(processes):
     return processes['P2'].state != 'held'
 ";
-
-#[test]
-fn the_released_runner_reports_an_unchecked_test_as_failed() {
-    use lightcone_core::grading as released;
-    install_interpreter();
-    let tests = &format!("{SKIPPED_RULE}def scenario_down():\n    crash(1, 'P2')\n");
-    let mut runner = released::TestRunner::new(LOCK, None, Some(tests)).unwrap();
-    assert_eq!(runner.report(), &released::list_tests(tests).unwrap());
-    while runner.step() {}
-    let current = &report(LOCK, tests).tests[0];
-    assert!(matches!(current.status, TestStatus::Unchecked { .. }));
-    assert!(!runner.report().all_passed());
-    assert!(runner.report().tests[0].is_unchecked());
-}
