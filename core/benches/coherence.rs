@@ -10,9 +10,8 @@
 
 mod xorshift;
 
-use lightcone_core::coherence::{
-    Access, CacheGeometry, CoherenceProtocol, SnoopingBus, TraceReader,
-};
+use lightcone_coherence::{Access, CacheGeometry, CoherenceProtocol, SnoopingBus};
+use lightcone_memory_trace::TraceReader;
 use std::hint::black_box;
 use std::time::Instant;
 use xorshift::Xorshift;
@@ -74,7 +73,7 @@ fn measure(count: usize, mut round: impl FnMut() -> SnoopingBus) -> (f64, f64) {
         let start = Instant::now();
         let system = round();
         best = best.min(start.elapsed().as_secs_f64());
-        let sum = |value: fn(&lightcone_core::coherence::Counters) -> u64| {
+        let sum = |value: fn(&lightcone_coherence::Counters) -> u64| {
             system.counters().iter().map(value).sum::<u64>()
         };
         assert_eq!(sum(|c| c.reads + c.writes), count as u64);

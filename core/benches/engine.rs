@@ -14,11 +14,12 @@ use lightcone_core::base::json::JsonObject;
 use lightcone_core::engine::Run;
 use lightcone_core::labs;
 use lightcone_core::protocol::{
-    Context, Input, InvalidValue, Of, Out, Presentation, ProcessInfo, Protocol,
+    Context, Input, InvalidValue, Out, Presentation, ProcessInfo, Protocol,
 };
 use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::{LabSpec, Values};
 use lightcone_core::trace::{Message, NodeId, Record, RecordKind, Trace};
+use lightcone_protocol::Of;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::hint::black_box;

@@ -13,14 +13,15 @@
     reason = "it measures how long a search takes"
 )]
 
-use lightcone_core::engine::explore::systematic::{DEFAULT_DEPTH, StepResult, SystematicSearch};
-use lightcone_core::engine::explore::{BATCH_SIZE, Limits, Search, run_and_settle};
+use lightcone_core::engine::explore::run_and_settle;
 use lightcone_core::engine::run;
-use lightcone_core::engine::shrink::{DEFAULT_BUDGET, shrink};
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::protocol::Lab;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::{RuleKind, Switch};
+use lightcone_engine::explore::systematic::{DEFAULT_DEPTH, StepResult, SystematicSearch};
+use lightcone_engine::explore::{BATCH_SIZE, Limits, Search};
+use lightcone_engine::shrink::{DEFAULT_BUDGET, shrink};
 use std::io::Write;
 use std::time::Instant;
 

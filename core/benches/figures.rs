@@ -2,13 +2,14 @@
 //! `cargo bench -p lightcone-core --bench figures`.
 #![allow(clippy::disallowed_types, reason = "a benchmark measures wall time")]
 
-use lightcone_core::engine::{run, story::Story};
+use lightcone_core::engine::run;
 use lightcone_core::labs::parse;
 use lightcone_core::script::compile;
 use lightcone_diagram::{
     Axis, Caption, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Rows,
     RunFigure, fit_figure,
 };
+use lightcone_engine::story::Story;
 use std::hint::black_box;
 use std::time::Instant;
 

@@ -2,11 +2,10 @@
 //! `cargo bench -p lightcone-core --bench files`.
 #![allow(clippy::disallowed_types, reason = "a benchmark measures wall time")]
 
-use lightcone_core::base::decode::decode;
-use lightcone_core::consistency::{
-    Consistency, SearchLimits, Verdict, check_history, parse_with_best_model,
-};
-use lightcone_core::log_import::{LogParser, read_log};
+use lightcone_base::decode::decode;
+use lightcone_consistency::parse_with_best_model;
+use lightcone_core::consistency::{Consistency, SearchLimits, Verdict, check_history};
+use lightcone_log_import::{LogParser, read_log};
 use std::time::Instant;
 
 struct Case {

@@ -11,8 +11,9 @@
 
 mod xorshift;
 
+use lightcone_consistency::parse_with_best_model;
 use lightcone_core::consistency::{
-    Consistency, History, Model, SearchLimits, Verdict, check_history, parse_with_best_model,
+    Consistency, History, Model, SearchLimits, Verdict, check_history,
 };
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BinaryHeap};

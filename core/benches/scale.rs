@@ -11,9 +11,9 @@
 )]
 
 use lightcone_core::engine::Run;
-use lightcone_core::engine::story::Story;
 use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;
+use lightcone_engine::story::Story;
 use std::process::Command;
 use std::time::Instant;
 

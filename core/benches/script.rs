@@ -7,9 +7,10 @@
     reason = "a benchmark is about wall-clock time"
 )]
 
-use lightcone_core::labs::{BUILT_IN, find};
+use lightcone_core::labs::find;
 use lightcone_core::script::compile;
-use lightcone_core::script::experiment::{Experiment, Runner};
+use lightcone_labs::BUILT_IN;
+use lightcone_script::experiment::{Experiment, Runner};
 use std::time::Instant;
 
 /// Each lab with two commands that are repeated.

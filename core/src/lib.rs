@@ -4,8 +4,8 @@
 //!
 //! It uses no threads, clocks, web types or outside randomness, and floats only for drawing.
 //!
-//! These pages show what the five examples below need. Everything else is hidden here, and may
-//! change in any release.
+//! This crate exports what the five examples below need, and the types for writing a lab. The crates
+//! behind it may change in any release.
 //!
 //! # Running a scenario
 //!
@@ -168,27 +168,6 @@ pub mod scenario;
 pub mod script;
 pub mod spec;
 pub mod trace;
-
-#[doc(hidden)]
-pub mod coherence;
-#[doc(hidden)]
-pub mod exercises;
-#[doc(hidden)]
-pub mod file_kind;
-#[doc(hidden)]
-pub mod grading;
-#[doc(hidden)]
-pub mod histories;
-#[doc(hidden)]
-pub mod imports;
-#[doc(hidden)]
-pub mod log_import;
-#[doc(hidden)]
-pub mod tables;
-#[doc(hidden)]
-pub mod views;
-
-mod released;
 
 /// Runs the manual's example as a doctest.
 #[cfg(doctest)]

@@ -1,11 +1,11 @@
 //! `lightcone guide` and `lightcone grade`.
 
 use crate::common::{lightcone, stderr, stdout, temp_file, temp_path, xlsx_workbook, zip_archive};
-use lightcone_core::labs::BUILT_IN;
 use lightcone_core::trace::{ActionTime, PlannedAction};
 use lightcone_guides::submission::{AnswerFile, Solution, Submission};
 use lightcone_guides::task::DiagramSelection;
 use lightcone_guides::{check_guide, link_packing};
+use lightcone_labs::BUILT_IN;
 use std::fs;
 
 const ASSIGNMENT: &str = "---\ntitle: T\nkind: assignment\n---\n## Crash\n```do\nload vector-clocks/textbook\n```\n\
@@ -352,7 +352,7 @@ fn verifying_a_solution_caps_its_end_time() {
             .expect("a solution")
     };
     let mut solution = verify(&answer_file("A", &SOLUTION));
-    solution.scenario.until_us = lightcone_core::spec::TIME_US_MAX;
+    solution.scenario.until_us = lightcone_spec::TIME_US_MAX;
     let solution = verify(
         &Submission {
             solutions: vec![Some(solution)],

@@ -4,13 +4,13 @@ mod checkers;
 
 use crate::common::{lightcone, lightcone_command, stderr, stdout, temp_file, temp_path};
 use lightcone_core::labs::{LABS, parse};
-use lightcone_core::spec::ExerciseKind;
 use lightcone_diagram::scene::{Scene, Shape};
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{Axis, DiagramIndex, FigurePreset, default_view, figure_view, lay_out};
 use lightcone_export::ExportFormat;
 use lightcone_export::picture::pdf;
 use lightcone_export::picture::pdf::FontFiles;
+use lightcone_spec::ExerciseKind;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -5,11 +5,11 @@ mod fairness;
 mod late_messages;
 
 use lightcone_core::engine::Run;
-use lightcone_core::engine::explore::{self, Limits, Search};
-use lightcone_core::labs::program::{Interpreter, PYTHON, install};
 use lightcone_core::protocol::Lab;
 use lightcone_core::scenario::Scenario;
+use lightcone_engine::explore::{self, Limits, Search};
 use lightcone_grading::*;
+use lightcone_labs::program::{Interpreter, PYTHON, install};
 use lightcone_test_support::scaled_cases;
 
 const LOCK: &str = include_str!("../../../programs/ricart-agrawala.py");
@@ -62,7 +62,7 @@ fn failure(test: &TestResult) -> (&str, Option<&FailingRun>) {
 
 fn replay(json: &str) -> Run {
     lightcone_core::engine::run(
-        Scenario::parse(json, &[&lightcone_core::labs::program::LAB])
+        Scenario::parse(json, &[&lightcone_labs::program::LAB])
             .expect("a failing run is a scenario"),
     )
 }

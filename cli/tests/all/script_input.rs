@@ -1,9 +1,9 @@
 //! Scripts in the place of scenarios.
 
 use crate::common::{lightcone, lightcone_with_stdin, stderr, stdout, stdout_json, temp_file};
-use lightcone_core::engine::explore::scenario_variant;
 use lightcone_core::{labs, script};
 use lightcone_diagram::svg::extract_scenario;
+use lightcone_engine::explore::scenario_variant;
 
 /// Ends while P3's messages are held.
 const OVERTAKING: &str = "lab causal-multicast\n# a -- b ]]> </metadata> &lt; “c”\nP1: x send a, send b\nP2: recv b, recv a\nP3: y\n";

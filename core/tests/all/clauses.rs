@@ -1,6 +1,7 @@
 //! The writer that makes sentences of clauses.
 
-use lightcone_core::protocol::episodes::{Clause, Wording, write_sentences};
+use lightcone_core::protocol::episodes::{Clause, Wording};
+use lightcone_protocol::episodes::write_sentences;
 
 /// Each sentence after its record. All clauses but the first may be brief.
 fn written(clauses: &[Clause]) -> Vec<String> {

@@ -4,10 +4,10 @@
 mod tables;
 
 use crate::common::{read_shared_data, scaled_cases};
-use lightcone_core::coherence::{
-    Access, CacheGeometry, CoherenceProtocol, LineState, PROCESSORS_MAX, SnoopingBus,
-    TraceLineError, TraceReader, Transaction,
+use lightcone_coherence::{
+    Access, CacheGeometry, CoherenceProtocol, LineState, PROCESSORS_MAX, SnoopingBus, Transaction,
 };
+use lightcone_memory_trace::{TraceLineError, TraceReader};
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 use serde_json::Value;

@@ -1,6 +1,6 @@
 //! Shared test utilities: random scenarios, trace parsing and access to the shared data.
 
-use lightcone_core::base::random::{Purpose, in_range, random_u64};
+use lightcone_base::random::{Purpose, in_range, random_u64};
 use lightcone_core::engine::Run;
 use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;

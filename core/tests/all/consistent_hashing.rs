@@ -3,8 +3,8 @@
 //! matches the theory.
 
 use crate::common::scaled_cases;
-use lightcone_core::labs::queue::Ring;
 use lightcone_core::trace::NodeId;
+use lightcone_labs::queue::Ring;
 
 const KEYS: u64 = 100_000;
 const RINGS: u64 = 200;

@@ -4,7 +4,7 @@
 use crate::common::scaled_cases;
 use lightcone_core::labs::LABS;
 use lightcone_core::scenario::Scenario;
-use lightcone_core::scenario::console::COMMANDS;
+use lightcone_scenario::console::COMMANDS;
 use proptest::prelude::*;
 use proptest::test_runner::RngSeed;
 

@@ -5,7 +5,7 @@ use crate::common::{
     ALL_FEATURES, TestRng, parse_scenario, parsed_trace_lines, random_scenario_json, scaled_cases,
 };
 use lightcone_core::engine::run;
-use lightcone_core::trace::causality::cut;
+use lightcone_trace::causality::cut;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -3,10 +3,9 @@
 use crate::common::{
     for_sampled_scenarios, run_builtin_with_index, run_with_index, scaled_minimum, scene_texts,
 };
-use lightcone_core::base::clock::Relation;
+use lightcone_base::clock::Relation;
 use lightcone_core::engine::Run;
-use lightcone_core::trace::causality::{is_event, relation};
-use lightcone_core::trace::{LAYER_LINK, RecordId, RecordKind};
+use lightcone_core::trace::{RecordId, RecordKind};
 use lightcone_diagram::scene::Shape;
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
@@ -14,6 +13,8 @@ use lightcone_diagram::{
 };
 use lightcone_export::picture::{add_caption, tex, tex_escape, typst};
 use lightcone_export::{ExportFormat, csv, jsonl, mermaid, plantuml, selected_records, shiviz};
+use lightcone_trace::LAYER_LINK;
+use lightcone_trace::causality::{is_event, relation};
 use serde_json::Value;
 use std::collections::BTreeMap;
 

@@ -13,15 +13,15 @@ mod system;
 pub(crate) mod views;
 
 use crate::common::{run_builtin_with_index, run_with_index, sampled_cases, scaled_minimum};
-use lightcone_core::base::clock::Relation;
+use lightcone_base::clock::Relation;
 use lightcone_core::labs::LABS;
-use lightcone_core::trace::causality::{is_event, relation};
 use lightcone_core::trace::{RecordId, RecordKind};
 use lightcone_diagram::scene::{Scene, SceneItem, Shape, TextAnchor};
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
     Axis, DiagramIndex, FigurePreset, RecordFilter, figure_view, font, lay_out, svg,
 };
+use lightcone_trace::causality::{is_event, relation};
 
 /// Minimum percentage of labelled messages in a figure.
 const LABELLED_PERCENT_MIN: u32 = 80;

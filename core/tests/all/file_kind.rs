@@ -1,4 +1,4 @@
-use lightcone_core::file_kind::FileKind;
+use lightcone_file_kind::FileKind;
 
 #[test]
 fn other_formats_are_named() {

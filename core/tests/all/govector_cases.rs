@@ -1,7 +1,7 @@
 //! Known answers from GoVector's tests for comparing and merging vector clocks. GoVector also
 //! counts identical clocks as concurrent; here they are only equal.
 
-use lightcone_core::base::clock::{Relation, compare, merge};
+use lightcone_base::clock::{Relation, compare, merge};
 
 const COMPARISON_CASES: [(&[u32], &[u32], Relation); 5] = [
     (&[2, 1, 1], &[1, 3, 1], Relation::Concurrent),

@@ -6,9 +6,9 @@ mod labs;
 mod malformed;
 
 use crate::common::read_shared_data;
+use lightcone_consistency::{IncrementalCheck, format_report};
 use lightcone_core::consistency::{
-    Consistency, IncrementalCheck, Model, SearchLimits, Verdict, check_history, format_report,
-    parse_history,
+    Consistency, Model, SearchLimits, Verdict, check_history, parse_history,
 };
 
 /// The verdict on a text.

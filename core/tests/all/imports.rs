@@ -2,9 +2,9 @@
 //! the rest is drawn.
 
 use crate::common::{TestRng, run_in_parallel, scaled_cases};
-use lightcone_core::base::decode::normalize_lines;
-use lightcone_core::log_import::{LogFormat, ShivizFile, read_with_format};
+use lightcone_base::decode::normalize_lines;
 use lightcone_diagram::lay_out_log;
+use lightcone_log_import::{LogFormat, ShivizFile, read_with_format};
 
 /// A log of three hosts that send each other messages.
 fn valid_log(log_format: LogFormat, rng: &mut TestRng) -> String {

@@ -83,7 +83,7 @@ fn check_scenario(lab: &str, builtin: &BuiltinScenario, report: &mut OverlapRepo
         run.seek_time(until_us * quarters / 4, u32::MAX);
         let frame = run.frame();
         let events: Vec<u32> = (0..frame.position)
-            .filter(|&id| lightcone_core::trace::causality::is_event(run.trace().record(id)))
+            .filter(|&id| lightcone_trace::causality::is_event(run.trace().record(id)))
             .collect();
         for (i, mut view) in sampled_views(&run, &index, until_us, run.now_us(), time_index)
             .into_iter()

@@ -2,7 +2,7 @@
 //!
 //! Tests that need another language are ignored. `cargo xtask test` runs them if it is installed.
 
-use lightcone_core::log_import::{Corrections, LogFormat, import_log, read_with_format};
+use lightcone_log_import::{Corrections, LogFormat, import_log, read_with_format};
 use std::path::Path;
 use std::process::Command;
 

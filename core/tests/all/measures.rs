@@ -6,11 +6,11 @@ mod properties;
 mod theory;
 
 use crate::common::{for_sampled_scenarios, parsed_trace_lines};
-use lightcone_core::base::format::format_amount;
-use lightcone_core::engine::measure::{Measurements, measures};
-use lightcone_core::labs::BUILT_IN;
-use lightcone_core::script::experiment::{Experiment, Results};
+use lightcone_base::format::format_amount;
 use lightcone_core::{engine, script};
+use lightcone_engine::measure::{Measurements, measures};
+use lightcone_labs::BUILT_IN;
+use lightcone_script::experiment::{Experiment, Results};
 
 fn run_experiment(text: &str) -> (Experiment, Results) {
     let experiment = Experiment::parse(BUILT_IN, text, None).expect(text);

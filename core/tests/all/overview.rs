@@ -3,22 +3,22 @@
 use crate::common::{
     parse_scenario, run_builtin_with_index, run_with_index, scaled_cases, scene_texts,
 };
-use lightcone_core::engine::event_ref::find_step_event;
 use lightcone_core::engine::explore::random_scenario;
-use lightcone_core::engine::story::Story;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::LABS;
 use lightcone_core::protocol::episodes::Prominence;
 use lightcone_core::spec::Setup;
-use lightcone_core::trace::causality::step_input;
 use lightcone_core::trace::{ActionTime, PlannedAction, RecordId, RecordKind};
 use lightcone_diagram::scene::{Scene, Shape, ShapeOwner};
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
-    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
-    FigureSize, automatic_steps, fit_figure, fit_story_figure, lay_out, round_trip_of, svg,
+    Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
+    FigureRequest, FigureSize, RunFigure, automatic_steps, fit_figure, fit_story_figure, lay_out,
+    round_trip_of, svg,
 };
-use lightcone_diagram::{Caption, RunFigure};
+use lightcone_engine::event_ref::find_step_event;
+use lightcone_engine::story::Story;
+use lightcone_trace::causality::step_input;
 
 /// A lab's introduction with further console lines, each at a time in milliseconds.
 fn continued(lab: &str, lines: &[(u64, &str)], until_ms: u64) -> (Run, DiagramIndex) {

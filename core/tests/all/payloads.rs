@@ -111,7 +111,7 @@ fn sample_payloads() -> Vec<String> {
 
 /// JSON without whitespace between tokens, as the trace stores it.
 fn compact(json: &str) -> String {
-    lightcone_core::base::json::Payload::from_json(json)
+    lightcone_base::json::Payload::from_json(json)
         .expect("a payload")
         .json()
         .to_string()

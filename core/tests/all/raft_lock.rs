@@ -14,11 +14,12 @@ mod state;
 
 use crate::common::{TestRng, format_ms, parse_scenario, run_in_parallel, scaled_cases};
 use crate::switches::{assert_every_switch_is_caught, replay_failing_runs};
-use lightcone_core::engine::explore::{Search, run_and_settle};
+use lightcone_core::engine::explore::run_and_settle;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::find;
 use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::RecordKind;
+use lightcone_engine::explore::Search;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;

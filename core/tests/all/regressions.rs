@@ -1,9 +1,10 @@
 //! Regression tests: minimised runs in which exploration found real bugs. They must now satisfy all
 //! rules.
 
-use lightcone_core::engine::explore::{make_self_contained, run_and_settle, try_variant};
+use lightcone_core::engine::explore::run_and_settle;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs;
+use lightcone_engine::explore::{make_self_contained, try_variant};
 use std::path::Path;
 
 #[test]
@@ -138,7 +139,7 @@ fn a_run_whose_actions_only_fix_the_timing_of_a_crash_is_minimised() {
           {"at_ms":906,"act":{"restart":{"node":"b2"}}}, {"at_ms":1116,"act":{"crash":{"node":"b2"}}}
         ],"until_ms":1122}"#,
     );
-    let minimised = lightcone_core::engine::shrink::shrink(&scenario.unwrap(), 2_000).unwrap();
+    let minimised = lightcone_engine::shrink::shrink(&scenario.unwrap(), 2_000).unwrap();
     assert_eq!(minimised.violation.rule, "nothing-unexpected");
     assert!(
         minimised.scenario.acts.len() <= 6,

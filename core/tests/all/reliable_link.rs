@@ -5,10 +5,11 @@ use lightcone_core::base::json::JsonObject;
 use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::{random_scenario, run_and_settle};
 use lightcone_core::protocol::{
-    Context, Input, InvalidValue, Lab, Of, Out, Presentation, ProcessInfo, Protocol,
+    Context, Input, InvalidValue, Lab, Out, Presentation, ProcessInfo, Protocol,
 };
 use lightcone_core::spec::{LabSpec, Operation, Param, ParamType, Setup, Values};
 use lightcone_core::trace::{NodeId, RecordKind};
+use lightcone_protocol::Of;
 use std::collections::BTreeMap;
 
 /// A protocol that only sends a number to another process.

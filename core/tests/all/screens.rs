@@ -1,17 +1,18 @@
 //! What the labs show in their two panes, and the words that they use.
 
 use crate::common::builtin_scenario;
-use lightcone_core::engine::{HintedRecord, Run, run};
+use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::{self, LABS};
-use lightcone_core::spec::{ExerciseKind, LegacyName};
 use lightcone_core::trace::RecordKind;
 use lightcone_core::trace::frame::{ChipStyle, Highlight, Panel};
 use lightcone_core::trace::hints::Hint;
 use lightcone_diagram::DiagramIndex;
 use lightcone_diagram::search::{Query, Search};
 use lightcone_diagram::tooltips::describe_event;
+use lightcone_engine::HintedRecord;
 use lightcone_export::table::TextTable;
 use lightcone_figures::ViewId;
+use lightcone_spec::{ExerciseKind, LegacyName};
 
 fn panel(run: &Run, title: &str) -> Panel {
     run.views()

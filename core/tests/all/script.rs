@@ -17,6 +17,7 @@ mod typed;
 
 use lightcone_core::script::{CompiledScript, compile};
 use lightcone_engine::Run;
+use lightcone_labs::BUILT_IN;
 use lightcone_trace::{RecordId, RecordKind};
 
 #[track_caller]

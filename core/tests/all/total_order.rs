@@ -9,7 +9,7 @@ mod protocol;
 
 use crate::common::{parsed_trace_lines, scaled_cases};
 use crate::switches::replay_failing_runs;
-use lightcone_core::base::random::Rng;
+use lightcone_base::random::Rng;
 use lightcone_core::engine::explore::random_scenario;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs;

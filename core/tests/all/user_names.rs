@@ -4,7 +4,6 @@ use crate::common::{
     builtin_scenario, for_sampled_scenarios, preset_figure, scene_texts, trace_lines,
 };
 use lightcone_analysis::violation_summary::summary_steps;
-use lightcone_core::engine::story::Story;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::Action;
@@ -12,6 +11,7 @@ use lightcone_diagram::{
     Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
     FigureSize, ResolvedSteps, fit_story_figure, lay_out, tooltips,
 };
+use lightcone_engine::story::Story;
 use lightcone_export::{csv, mermaid, plantuml, shiviz};
 use std::collections::BTreeSet;
 

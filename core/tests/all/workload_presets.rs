@@ -1,12 +1,13 @@
 //! The labs' named loads, and the values that forms suggest.
 
-use lightcone_core::base::json::{JsonObject, list, millis_text, quote};
+use lightcone_base::json::{list, millis_text, quote};
+use lightcone_core::base::json::JsonObject;
 use lightcone_core::engine::run;
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::scenario::Scenario;
-use lightcone_core::spec::{WorkloadPreset, WorkloadSpec};
 use lightcone_core::trace::RecordKind;
 use lightcone_core::trace::frame::Panel;
+use lightcone_spec::{WorkloadPreset, WorkloadSpec};
 
 /// Maximum number of requests tested per load.
 const REQUESTS_MAX: u64 = 300;

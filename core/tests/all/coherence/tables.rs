@@ -1,6 +1,7 @@
 //! Tests the transition table, the caches against a reference model, and trace parsing.
 
-use lightcone_core::coherence::*;
+use lightcone_coherence::*;
+use lightcone_memory_trace::{MissCause, TraceAnalysis, TraceFile, TraceLineError, TraceReader};
 
 const IMPOSSIBLE: &str = "cannot happen";
 

@@ -2,11 +2,11 @@
 
 use super::{all_kinds, exercise_params, verify_answers};
 use crate::common::scaled_cases;
-use lightcone_core::exercises::{Edition, Exercise, ExerciseParams, Level, Message};
 use lightcone_core::labs;
-use lightcone_core::spec::ExerciseKind;
 use lightcone_diagram::svg::write_plain;
 use lightcone_diagram::theme::Theme;
+use lightcone_exercises::{Edition, Exercise, ExerciseParams, Level, Message};
+use lightcone_spec::ExerciseKind;
 
 type Point = (f64, f64);
 

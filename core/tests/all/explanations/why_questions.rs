@@ -5,11 +5,11 @@ use lightcone_analysis::violation_summary;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::trace::RecordKind;
-use lightcone_core::trace::explanation::{
-    ARROWS_MAX, Explanation, Question, Topic, first_sentence,
-};
-use lightcone_core::trace::frame::{Ballot, Cell, CellStyle, Chip, ChipStyle, Highlight, Panel};
+use lightcone_core::trace::explanation::{Explanation, Question, Topic};
+use lightcone_core::trace::frame::{Cell, CellStyle, Chip, ChipStyle, Highlight, Panel};
 use lightcone_diagram::tooltips::describe_message;
+use lightcone_trace::explanation::{ARROWS_MAX, first_sentence};
+use lightcone_trace::frame::Ballot;
 use std::collections::BTreeSet;
 
 /// Records to check per scenario, and moments at which to check its views.

@@ -3,11 +3,13 @@
 //!
 //! A retry needs no rule of its own: one that has a visible effect is a cause like any other.
 
-use lightcone_core::engine::{Run, story::Story};
-use lightcone_core::trace::causality::{happened_before, step_input};
+use lightcone_core::engine::Run;
+use lightcone_core::trace::causality::happened_before;
 use lightcone_core::trace::{NodeId, RecordId, RecordKind};
 use lightcone_diagram::scene::{Rect, Scene};
 use lightcone_diagram::{DiagramIndex, DiagramView, round_trip_of, visible_records};
+use lightcone_engine::story::Story;
+use lightcone_trace::causality::step_input;
 use std::collections::BTreeSet;
 use std::ops::Range;
 

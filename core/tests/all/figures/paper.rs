@@ -5,7 +5,7 @@ use super::overlapping_runs::{LAB_IDS, overlapping_scenario_json};
 use crate::common::{
     for_sampled_scenarios, run_builtin_with_index, run_with_index, scaled_cases, scene_texts,
 };
-use lightcone_core::engine::{Run, run, story::Story};
+use lightcone_core::engine::{Run, run};
 use lightcone_core::script::compile;
 use lightcone_core::trace::RecordKind;
 use lightcone_diagram::scene::{Scene, SceneItem, Shape, ShapeOwner};
@@ -13,6 +13,7 @@ use lightcone_diagram::{
     Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
     FigureRequest, FigureSize, Orientation, RunFigure, fit_figure, fit_story_figure,
 };
+use lightcone_engine::story::Story;
 
 pub(super) const PAGE: FigureRequest = FigureRequest {
     has_caption: true,

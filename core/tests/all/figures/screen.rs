@@ -6,7 +6,7 @@ use super::paper::PAGE;
 use crate::common::{
     framed_view, run_builtin_with_index, run_with_index, scaled_cases, scene_texts,
 };
-use lightcone_core::engine::{Run, story::Story};
+use lightcone_core::engine::Run;
 use lightcone_core::labs::LABS;
 use lightcone_core::trace::{MessageId, RecordId};
 use lightcone_diagram::scene::{Scene, Shape, ShapeOwner};
@@ -14,6 +14,7 @@ use lightcone_diagram::{
     Axis, Defects, DiagramIndex, DiagramView, FigureRequest, Framing, Orientation, ResolvedSteps,
     Rows, fit_figure, lay_out,
 };
+use lightcone_engine::story::Story;
 use lightcone_test_support::LAPTOP_DIAGRAM_SIZES;
 use std::collections::BTreeSet;
 

@@ -2,15 +2,14 @@
 
 use crate::common::{parse_scenario, run_builtin_with_index, run_with_index, sampled_cases};
 use lightcone_core::engine::Run;
-use lightcone_core::engine::story::Story;
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::{RecordId, RecordKind};
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
-    Axis, DiagramIndex, FigurePreset, ResolvedSteps, figure_view, lay_out, svg,
+    Axis, Caption, DiagramIndex, FigurePreset, ResolvedSteps, RunFigure, figure_view, lay_out, svg,
 };
-use lightcone_diagram::{Caption, RunFigure};
+use lightcone_engine::story::Story;
 use lightcone_guides::language::EventRef;
 
 fn figure_svg(run: &Run, index: &DiagramIndex, preset: FigurePreset) -> String {

@@ -1,8 +1,8 @@
 //! Builds and rehearses every guide, and checks that errors name their line.
 
-use lightcone_core::labs::BUILT_IN;
 use lightcone_guides::language::{Answer, StepCommand};
 use lightcone_guides::{Guide, check_guide, dry_run};
+use lightcone_labs::BUILT_IN;
 use lightcone_test_support::guide_texts;
 
 #[test]

@@ -1,13 +1,15 @@
 //! Checks the glossary against the labs' texts: every term has an entry, and every entry is used.
 
 use lightcone_core::engine::{Run, run};
-use lightcone_core::labs::{self, BUILT_IN, LABS};
+use lightcone_core::labs;
+use lightcone_core::labs::LABS;
 use lightcone_core::protocol::Lab;
 use lightcone_core::spec::LabSpec;
 use lightcone_core::trace::frame::Panel;
 use lightcone_core::trace::{Action, RecordKind};
 use lightcone_guides::build_glossary;
 use lightcone_guides::glossary::{Glossary, GlossaryEntry, parse_glossary};
+use lightcone_labs::BUILT_IN;
 use lightcone_test_support::guide_texts;
 use std::collections::BTreeSet;
 use std::path::Path;

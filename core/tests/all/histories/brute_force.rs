@@ -2,9 +2,9 @@
 
 use super::check_history_text;
 use crate::common::{TestRng, scaled_cases};
+use lightcone_consistency::{Call, Operation, Value};
 use lightcone_core::consistency::{
-    Call, Consistency, History, Model, Operation, SearchLimits, Value, Verdict, check_history,
-    parse_history,
+    Consistency, History, Model, SearchLimits, Verdict, check_history, parse_history,
 };
 use std::collections::{BTreeMap, BTreeSet};
 

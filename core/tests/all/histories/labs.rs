@@ -1,8 +1,9 @@
 //! The labs' histories satisfy the consistency models that the labs claim.
 
 use crate::common::{TestRng, parse_scenario, run_in_parallel, scaled_cases};
+use lightcone_consistency::format_report;
 use lightcone_core::consistency::{
-    Consistency, Model, SearchLimits, Verdict, check_history, format_report, parse_history,
+    Consistency, Model, SearchLimits, Verdict, check_history, parse_history,
 };
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::find;

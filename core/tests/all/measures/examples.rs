@@ -1,7 +1,8 @@
 //! Checks the labs' example experiments against the formulas in their comments.
 
-use lightcone_core::labs::{self, BUILT_IN};
-use lightcone_core::script::experiment::Experiment;
+use lightcone_core::labs;
+use lightcone_labs::BUILT_IN;
+use lightcone_script::experiment::Experiment;
 
 /// The first measure in some runs of a lab's example. Each group has a run before any repeats.
 fn values<const N: usize>(lab: &str, example: usize, runs: [usize; N]) -> [f64; N] {

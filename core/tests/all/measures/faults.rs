@@ -1,8 +1,8 @@
 //! Experiments whose numbers faults, load or a limit could falsify.
 
 use super::{assert_measures, run_experiment};
-use lightcone_core::labs::BUILT_IN;
-use lightcone_core::script::experiment::Experiment;
+use lightcone_labs::BUILT_IN;
+use lightcone_script::experiment::Experiment;
 
 #[test]
 fn a_request_that_times_out_is_no_throughput() {

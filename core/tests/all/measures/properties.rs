@@ -1,13 +1,14 @@
 //! What holds for every load, in every lab and with faults.
 
 use super::{run_experiment, value};
-use lightcone_core::base::random::Rng;
-use lightcone_core::engine::measure::Measurements;
-use lightcone_core::engine::{self, ScenarioBuilder};
-use lightcone_core::labs::BUILT_IN;
+use lightcone_base::random::Rng;
+use lightcone_core::engine;
 use lightcone_core::script::compile;
-use lightcone_core::script::experiment::{Experiment, Runner};
 use lightcone_core::trace::{ActionTime, PlannedAction};
+use lightcone_engine::ScenarioBuilder;
+use lightcone_engine::measure::Measurements;
+use lightcone_labs::BUILT_IN;
+use lightcone_script::experiment::{Experiment, Runner};
 
 /// A lab, an operation and two processes. Vector clocks have no answers.
 const LOADS: [(&str, &str, [&str; 2]); 7] = [

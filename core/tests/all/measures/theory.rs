@@ -1,10 +1,11 @@
 //! Compares measures with published results. Those of programs are tested with the command line.
 
 use super::{run_experiment, value};
-use lightcone_core::engine::measure::Measurements;
 use lightcone_core::engine::{self, Run};
 use lightcone_core::script::compile;
 use lightcone_core::trace::RecordKind;
+use lightcone_engine::measure::Measurements;
+use lightcone_labs::BUILT_IN;
 
 fn run(script: &str) -> Run {
     engine::run(compile(script, None).expect(script).scenario)
@@ -87,7 +88,7 @@ fn poisson_arrivals_have_exponential_gaps_and_survive_a_file() {
     );
     let reopened = lightcone_core::labs::parse(&run.scenario().to_json()).unwrap();
     assert_eq!(reopened.acts, run.scenario().acts);
-    let printed = lightcone_core::script::print(&reopened);
+    let printed = lightcone_script::print(BUILT_IN, &reopened);
     assert_eq!(
         compile(&printed, None).unwrap().scenario.acts,
         reopened.acts

@@ -10,7 +10,7 @@
 //! - MESIF: Goodman & Hum 2009: the most recent reader has F, and only F, E and M supply the line.
 //! - Write-through, V and I: Culler & Singh 1999, §5.3.1 (Figure 5.4), without and with allocation.
 
-use lightcone_core::coherence::{
+use lightcone_coherence::{
     CacheGeometry, CoherenceConfig, CoherenceProtocol, SnoopingBus, Supplier, config_from_names,
 };
 use lightcone_core::engine::run;

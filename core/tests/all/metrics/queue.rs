@@ -1,7 +1,7 @@
 //! The message queue.
 
 use super::expected::{Event, Expected, Points, int, items, ones, sum, text};
-use lightcone_core::labs::queue::Ring;
+use lightcone_labs::queue::Ring;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 

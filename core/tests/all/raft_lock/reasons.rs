@@ -6,12 +6,12 @@ use super::{NO_BIAS, ScenarioBias, random_scenario_json};
 use crate::common::{
     assert_told_in_order, parse_scenario, parsed_trace_lines, sampled_cases, scaled_cases,
 };
-use lightcone_core::engine::{Run, run, story::Story};
+use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::find;
-use lightcone_core::trace::causality::step_input;
 use lightcone_core::trace::frame::Panel;
 use lightcone_core::trace::{RecordId, RecordKind};
-use lightcone_engine::story::handler_of;
+use lightcone_engine::story::{Story, handler_of};
+use lightcone_trace::causality::step_input;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Later records of a random run only repeat its sentences.

@@ -4,7 +4,7 @@ use super::sources::{ALL, code, sources};
 
 #[test]
 fn nothing_outside_the_labs_knows_a_lab() {
-    let ids = lightcone_core::labs::native_lab_ids();
+    let ids = lightcone_labs::native_lab_ids();
     assert!(!ids.is_empty());
     let mut found = Vec::new();
     for (name, text) in sources(&ALL) {

@@ -1,5 +1,5 @@
 use super::*;
-use lightcone_core::script::correct;
+use lightcone_script::correct;
 
 #[test]
 fn an_error_gets_a_line_of_the_users_words_that_works() {
@@ -15,7 +15,7 @@ fn an_error_gets_a_line_of_the_users_words_that_works() {
         ("lab mesi\nbreak no-invalidation", "break no-invalidate"),
     ] {
         let error = compile(text, None).expect_err(text);
-        let correction = correct(text, None, &error).expect(text);
+        let correction = correct(BUILT_IN, text, None, &error).expect(text);
         assert_eq!(correction.line, expected);
         compiled(&correction.text);
     }
@@ -35,7 +35,7 @@ fn no_suggestion_changes_a_name_or_a_value() {
         "sequenceDiagram\nA->>B: x\nalt y",
     ] {
         let error = compile(text, None).expect_err(text);
-        assert_eq!(correct(text, None, &error), None, "{text}");
+        assert_eq!(correct(BUILT_IN, text, None, &error), None, "{text}");
     }
 }
 

@@ -1,9 +1,8 @@
 //! Requests as assignments write them.
 
 use super::*;
-use lightcone_core::script::edit::rename_process;
-use lightcone_core::script::{is_script, print};
-use lightcone_script::compile_second_edition;
+use lightcone_script::edit::rename_process;
+use lightcone_script::{compile_second_edition, is_script, print};
 
 fn post(url: &str, body: &str) -> String {
     format!("curl -X POST http://localhost:{url} \\\n  -H 'Accept: */*' \\\n  -d '{body}'\n")
@@ -24,7 +23,7 @@ fn every_shell_spelling_is_the_same_request() {
         "curl.exe 'localhost:7012/write/k' `\n -d '{\\\"value\\\":\\\"a # b\\\"}'",
         "```sh\necho \"A -> B\"\ncurl --url c2/write/k –d ‘{“value”: “a # b”}’\n```",
     ] {
-        assert!(is_script(text), "{text}");
+        assert!(is_script(BUILT_IN, text), "{text}");
         assert_same_run(text, "lab mesi\nC2 write k \"a # b\"");
     }
 }
@@ -92,7 +91,7 @@ fn queue_demo(gap: &str, id: &str) -> String {
 #[test]
 fn an_ack_comes_from_the_consumer_of_its_message() {
     let script = compiled(&queue_demo("wait 100\n", "p1-1"));
-    let printed = print(&script.scenario);
+    let printed = print(BUILT_IN, &script.scenario);
     assert!(
         printed.contains("ann ack") && printed.contains("bo ack"),
         "{printed}"

@@ -1,4 +1,5 @@
-use lightcone_core::script::is_script;
+use lightcone_labs::BUILT_IN;
+use lightcone_script::is_script;
 
 #[test]
 fn every_notation_is_recognised() {
@@ -14,7 +15,7 @@ fn every_notation_is_recognised() {
         "@startuml\nA -> B\n@enduml",
         &"P1 send P2\n".repeat(1_000),
     ] {
-        assert!(is_script(text), "{text}");
+        assert!(is_script(BUILT_IN, text), "{text}");
     }
 }
 
@@ -32,6 +33,6 @@ fn logs_and_other_texts_are_not_scripts() {
         "{\nlab: mesi\n}",
         r#"{"crash":{"node":"P1"}}"#,
     ] {
-        assert!(!is_script(text), "{text}");
+        assert!(!is_script(BUILT_IN, text), "{text}");
     }
 }

@@ -1,5 +1,6 @@
 use super::*;
-use lightcone_core::script::edit::{self, Insertion};
+use lightcone_script::edit;
+use lightcone_script::edit::Insertion;
 use lightcone_trace::{Action, ActionTime};
 
 fn inserted(text: &str, command: &str, insertion: Insertion) -> (String, Vec<String>) {
@@ -52,7 +53,7 @@ fn another_setting_keeps_the_order_and_the_text() {
         .unwrap();
     assert_eq!(slower.script(), None);
     assert_eq!(
-        edit::recompile(slower).unwrap(),
+        edit::recompile(BUILT_IN, slower).unwrap(),
         compiled("lab mesi\n# mine\nset caches=2 memory_ms=80\nC1 R x, C2 R x").scenario
     );
 }
@@ -62,7 +63,7 @@ fn an_action_on_the_run_is_added_to_its_script() {
     let mut run = run("# mine\nP1 local");
     run.apply_action(Action::Crash(1), 70_000);
     assert_eq!(
-        edit::script_of(run.scenario()).unwrap().text(),
+        edit::script_of(BUILT_IN, run.scenario()).unwrap().text(),
         "# mine\nP1 local\nat 70: crash P2\nuntil 70\n"
     );
 }

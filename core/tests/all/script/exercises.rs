@@ -1,10 +1,11 @@
 //! Exercises from courses get their published answers.
 
 use super::{assert_error, run};
-use lightcone_core::labs::BUILT_IN;
-use lightcone_core::script::{compile, compile_first_edition, edit};
+use lightcone_core::script::compile;
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
+use lightcone_labs::BUILT_IN;
+use lightcone_script::{compile_first_edition, edit};
 use lightcone_trace::frame::Panel;
 
 const GIVEN_LOGS: &str = r#"lab raft-lock
@@ -166,7 +167,7 @@ fn first_edition_scripts_keep_their_released_hashes() {
         ("A: send m1.\nB: recv m1.", 0xb340_43de_ff96_eb18),
     ] {
         let scenario = compile_first_edition(BUILT_IN, text).unwrap().scenario;
-        let shown = edit::script_of(&scenario).unwrap();
+        let shown = edit::script_of(BUILT_IN, &scenario).unwrap();
         assert_eq!(run(shown.text()).hash(), hash, "{}", shown.text());
         assert_eq!(lightcone_engine::run(scenario).hash(), hash, "{text}");
     }

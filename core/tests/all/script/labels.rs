@@ -1,7 +1,7 @@
 //! The user's words for those of a figure.
 
 use super::*;
-use lightcone_core::scenario::Replacements;
+use lightcone_scenario::Replacements;
 
 #[test]
 fn a_changed_label_changes_wherever_its_words_occur() {
@@ -69,7 +69,7 @@ fn labels_are_stored_with_the_run_but_outside_its_hash() {
 
     let reopened = crate::common::parse_scenario(&scenario.to_json());
     assert_eq!(reopened.replacements(), scenario.replacements());
-    let printed = lightcone_core::script::print(&scenario);
+    let printed = lightcone_script::print(BUILT_IN, &scenario);
     assert_eq!(
         run(&printed).scenario().replacements(),
         scenario.replacements()

@@ -178,7 +178,7 @@ fn an_error_has_its_line_its_column_and_what_would_work() {
 #[test]
 fn completion_offers_names_operations_and_messages_in_transit() {
     let offered = |text: &str| {
-        lightcone_core::script::complete(text, text.len(), None)
+        lightcone_script::complete(BUILT_IN, text, text.len(), None)
             .into_iter()
             .map(|item| item.text)
             .collect::<Vec<_>>()
@@ -226,7 +226,11 @@ fn usual_variants_mean_the_same() {
     ] {
         assert_eq!(run(variant).hash(), run(plain).hash(), "{variant}");
         assert_eq!(
-            run(&lightcone_core::script::print(&compiled(variant).scenario)).hash(),
+            run(&lightcone_script::print(
+                BUILT_IN,
+                &compiled(variant).scenario
+            ))
+            .hash(),
             run(plain).hash(),
             "{variant}"
         );

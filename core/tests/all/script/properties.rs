@@ -1,8 +1,8 @@
 use super::*;
-use lightcone_core::script::{MessageFate, message_command, print};
 use lightcone_engine::explore::random_scenario;
 use lightcone_labs::LABS;
 use lightcone_scenario::Scenario;
+use lightcone_script::{MessageFate, message_command, print};
 use lightcone_spec::Setup;
 use lightcone_test_support::stories::checked_story;
 use lightcone_test_support::{sampled_cases, scaled_cases};
@@ -28,7 +28,7 @@ fn assert_round_trip(scenario: &Scenario) {
             scenario.sentences(),
         )
     };
-    let text = print(scenario);
+    let text = print(BUILT_IN, scenario);
     let again = compiled(&text).scenario;
     assert_eq!(hash(&again), hash(scenario), "{text}");
     assert_eq!(lightcone_labs::parse(&again.to_json()).as_ref(), Ok(&again));
@@ -79,8 +79,8 @@ proptest! {
         edits.iter().for_each(|(at, word, gap)| parts.insert(at.index(parts.len() + 1), format!("{word}{gap}")));
         let text = parts.concat();
         let caret = text.floor_char_boundary(caret.index(text.len() + 1));
-        prop_assert!(lightcone_core::script::complete(&text, caret, None).iter().all(|item| text.get(item.from..caret).is_some()));
-        lightcone_core::script::is_script(&text);
+        prop_assert!(lightcone_script::complete(BUILT_IN, &text, caret, None).iter().all(|item| text.get(item.from..caret).is_some()));
+        lightcone_script::is_script(BUILT_IN, &text);
         match compile(&text, None) {
             Ok(script) => assert_round_trip(&script.scenario),
             Err(error) => prop_assert!((1..=text.split(['\n', '\r']).count()).contains(&error.line) && error.column > 0),

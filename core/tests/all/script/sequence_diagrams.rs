@@ -1,12 +1,12 @@
 use super::*;
 use lightcone_core::labs::{LABS, parse};
-use lightcone_core::script::is_script;
 use lightcone_export::{mermaid, plantuml};
+use lightcone_script::is_script;
 
 /// The lanes, then each message that arrives (`>`) or is lost (`x`), between lane numbers.
 #[track_caller]
 fn assert_read(text: &str, expected: &str) {
-    assert!(is_script(text), "{text}");
+    assert!(is_script(BUILT_IN, text), "{text}");
     let run = run(text);
     let mut outline = run.display_names().join("|");
     for record in run.trace().records() {
@@ -141,7 +141,7 @@ fn exports_of_every_lab_open_with_the_same_lanes() {
             .map(|id| u32::from(original.trace().record(id).count))
             .sum();
         for text in exports {
-            assert!(is_script(&text), "{text}");
+            assert!(is_script(BUILT_IN, &text), "{text}");
             let opened = run(&text);
             assert_eq!(opened.display_names(), lanes);
             assert_eq!(opened.trace().message_count(), sent);

@@ -1,8 +1,8 @@
 //! Scripts as people type them.
 
 use super::*;
-use lightcone_core::script::edit::rename_process;
 use lightcone_labs::LABS;
+use lightcone_script::edit::rename_process;
 use lightcone_test_support::scaled_cases;
 use proptest::prelude::*;
 use proptest::sample::select;
@@ -38,7 +38,7 @@ fn a_typed_script_means_its_plain_form_or_is_refused() {
 fn the_title_of_a_lab_is_a_lab_line() {
     for lab in LABS.iter().filter(|lab| lab.language().is_none()) {
         let title = lab.spec().title;
-        assert!(lightcone_core::script::is_script(title), "{title}");
+        assert!(lightcone_script::is_script(BUILT_IN, title), "{title}");
         assert_eq!(compiled(title).scenario.lab.spec().id, lab.spec().id);
     }
 }
@@ -52,7 +52,7 @@ fn titles_sentences_and_quoted_text_stay_as_typed() {
     .scenario;
     assert_eq!(scenario.title, text);
     assert_eq!(
-        lightcone_core::script::print(&scenario)
+        lightcone_script::print(BUILT_IN, &scenario)
             .matches(text)
             .count(),
         3
@@ -70,7 +70,7 @@ fn a_title_keeps_a_sign_that_belongs_to_it() {
     ] {
         let scenario = compiled(line).scenario;
         assert_eq!(scenario.title, title);
-        let printed = lightcone_core::script::print(&scenario);
+        let printed = lightcone_script::print(BUILT_IN, &scenario);
         assert_eq!(compiled(&printed).scenario.title, title);
     }
 }

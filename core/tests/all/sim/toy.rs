@@ -2,11 +2,12 @@
 
 use lightcone_core::base::json::JsonObject;
 use lightcone_core::protocol::{
-    Context, Input, InvalidValue, Of, Out, Presentation, ProcessInfo, ProcessView, Protocol,
+    Context, Input, InvalidValue, Out, Presentation, ProcessInfo, ProcessView, Protocol,
 };
 use lightcone_core::spec::{LabSpec, Operation, Param, ParamType, TimerSpec, Values};
 use lightcone_core::trace::frame::Field;
 use lightcone_core::trace::{NodeId, RecordKind};
+use lightcone_protocol::Of;
 
 /// Three processes that only carry out requests.
 #[derive(Clone, Copy, Debug)]

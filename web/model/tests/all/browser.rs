@@ -1,11 +1,10 @@
 //! A simulated browser with a virtual clock. It records what leaves the page.
 
 use crate::network::Network;
-use lightcone_core::labs::BUILT_IN;
-use lightcone_core::scenario::Labs;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::theme::Theme;
 use lightcone_export::picture::source::decode_source;
+use lightcone_labs::BUILT_IN;
 use lightcone_model::features::log_viewer::{MatchJob, Utf16Matches};
 use lightcone_model::features::memory_trace::FileId;
 use lightcone_model::page::Message;
@@ -19,6 +18,7 @@ use lightcone_model::persistence::storage::{
     Archive, ArchiveEntry, Reply, Storage, StorageArea, StorageHost,
 };
 use lightcone_model::session::Session;
+use lightcone_scenario::Labs;
 use percent_encoding::percent_decode_str;
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, VecDeque};

@@ -2,7 +2,6 @@
 
 use crate::helpers::{assert_contains, fields, record_id, records};
 use crate::tab::Tab;
-use lightcone_core::spec::LinkChange;
 use lightcone_diagram::Caption;
 use lightcone_engine::story::Story;
 use lightcone_model::features::actions::faults::partition_options;
@@ -13,6 +12,7 @@ use lightcone_model::features::script::{ScriptCommand, empty_script};
 use lightcone_model::page::command::Command;
 use lightcone_model::session::requests::{AutomaticRequest, common_options};
 use lightcone_model::session::{DrawCommand, NameTarget, PlayerCommand, network_change_name};
+use lightcone_spec::LinkChange;
 use serde_json::json;
 
 fn scripted(text: &str) -> Tab {

@@ -2,9 +2,10 @@
 
 use crate::helpers::{empty_run, fields, locate, pause_at_ms, request, textbook};
 use crate::tab::Tab;
-use lightcone_core::trace::{Action, MessageChange, MessageSelector};
+use lightcone_core::trace::Action;
 use lightcone_model::page::command::Command;
 use lightcone_model::session::{DrawnArrow, PlayerCommand};
+use lightcone_trace::{MessageChange, MessageSelector};
 use serde_json::json;
 
 fn clocks(tab: &Tab) -> Vec<Vec<u32>> {

@@ -146,7 +146,7 @@ fn only_a_call_of_curl_leaves_the_lab_of_a_script_open() {
         ("curl localhost:5000/produce", None),
     ] {
         assert_eq!(
-            lightcone_script::lab_id_or_default(labs::BUILT_IN, script),
+            lightcone_script::lab_id_or_default(lightcone_labs::BUILT_IN, script),
             lab
         );
     }

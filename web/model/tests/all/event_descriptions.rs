@@ -2,7 +2,8 @@
 
 use crate::helpers::{record_id, records, request};
 use crate::tab::Tab;
-use lightcone_core::labs::{BUILT_IN, LABS};
+use lightcone_core::labs::LABS;
+use lightcone_labs::BUILT_IN;
 use lightcone_model::features::inspector::event_facts::general_reason;
 use lightcone_model::page::command::Command;
 use lightcone_model::session::Session;

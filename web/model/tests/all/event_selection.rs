@@ -2,7 +2,7 @@
 
 use crate::helpers::{event_named, events, textbook, vector_of, view_table};
 use crate::tab::Tab;
-use lightcone_core::base::clock::Relation;
+use lightcone_base::clock::Relation;
 use lightcone_core::trace::RecordId;
 use lightcone_guides::task::TaskVerdict;
 use lightcone_model::page::command::Command;

@@ -2,7 +2,7 @@
 
 use crate::helpers::pause_at_ms;
 use crate::tab::Tab;
-use lightcone_core::coherence::{CacheConfig, CoherenceProtocol};
+use lightcone_coherence::{CacheConfig, CoherenceProtocol};
 use lightcone_core::trace::frame::Panel;
 use lightcone_model::features::imported::{ImportedCommand, ImportedKind};
 use lightcone_model::features::memory_trace::MemoryTraceCommand;

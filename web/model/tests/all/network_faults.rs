@@ -2,13 +2,14 @@
 
 use crate::helpers::{empty_run, fields, pause_at_ms, request, textbook};
 use crate::tab::Tab;
-use lightcone_core::spec::{Delay, LinkChange};
+use lightcone_core::spec::Delay;
 use lightcone_core::trace::RecordKind;
 use lightcone_model::features::actions::faults::{FaultOption, partition_options, pause_options};
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::page::command::Command;
 use lightcone_model::session::descriptions::event_table;
 use lightcone_model::session::{PlayerCommand, Session};
+use lightcone_spec::LinkChange;
 use serde_json::json;
 
 #[track_caller]

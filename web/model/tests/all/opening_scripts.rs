@@ -1,7 +1,7 @@
 //! Scripts in files, on the clipboard and in links.
 
 use crate::tab::Tab;
-use lightcone_core::labs::BUILT_IN;
+use lightcone_labs::BUILT_IN;
 use lightcone_model::persistence::share_link::{Link, percent_encode};
 
 const SCRIPT: &str = "# a -- b ]]> <c> &amp; “d”\nÅsa: a send m\nBo: b recv m\n";

@@ -6,7 +6,7 @@ use crate::tab::Tab;
 use lightcone_core::labs::LABS;
 use lightcone_core::spec::BuiltinScenario;
 use lightcone_core::trace::RecordId;
-use lightcone_core::trace::frame::{BadgeStatus, InFlightFrame};
+use lightcone_core::trace::frame::BadgeStatus;
 use lightcone_guides::language::Answer;
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::features::guide::{AnswerStatus, GuideCommand};
@@ -16,6 +16,7 @@ use lightcone_model::page::platform::Platform;
 use lightcone_model::page::screen::{ScreenCommand, ViewId};
 use lightcone_model::page::{Message, PageMode};
 use lightcone_model::session::{LiveCommand, ViewCommand};
+use lightcone_trace::frame::InFlightFrame;
 use serde_json::json;
 
 fn present(tab: &mut Tab) {

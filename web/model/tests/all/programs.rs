@@ -2,8 +2,8 @@
 
 use crate::helpers::{pause_at_ms, records};
 use crate::tab::Tab;
-use lightcone_core::labs::program::{Edition, examples, guide};
 use lightcone_figures::ViewId;
+use lightcone_labs::program::{Edition, examples, guide};
 use lightcone_model::features::program::{ProgramCommand, current_rejected_edit, shows_editor};
 use lightcone_model::page::PaneHeight;
 use lightcone_model::page::command::Command;

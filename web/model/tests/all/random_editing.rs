@@ -4,7 +4,7 @@ use crate::helpers::{earlier_versions, saved};
 use crate::reports::editor;
 use crate::saved_work::{EXPERIMENT, TASKS, assignment_link, set_storage_full, solve, solved};
 use crate::tab::Tab;
-use lightcone_core::base::random::Rng;
+use lightcone_base::random::Rng;
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::features::documents::report::ReportEdit;
 use lightcone_model::features::experiment::ExperimentCommand;

@@ -2,7 +2,7 @@
 
 use crate::helpers::{action_count, assert_contains, branch_names, link_to, saved, shown_ms};
 use crate::tab::Tab;
-use lightcone_core::base::random::Rng;
+use lightcone_base::random::Rng;
 use lightcone_model::features::start::WorkCommand;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::platform::Platform;

@@ -2,8 +2,7 @@
 
 use crate::helpers::{assert_contains, empty_run, event_named, pause_at_ms, user_actions};
 use crate::tab::Tab;
-use lightcone_core::engine;
-use lightcone_core::script::{self, MessageFate};
+use lightcone_core::{engine, script};
 use lightcone_model::features::actions::faults::timeout_options;
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::features::script::{ScriptCommand, ScriptView, view};
@@ -11,7 +10,7 @@ use lightcone_model::page::command::Command;
 use lightcone_model::session::{
     DrawCommand, LanePoint, NameTarget, StepEdit, ViewCommand, held_messages_to,
 };
-use lightcone_script::Start;
+use lightcone_script::{MessageFate, Start};
 
 fn started(text: &str) -> Tab {
     let mut tab = empty_run();

@@ -1,14 +1,15 @@
 //! Input from controls that still show the previous run.
 
 use crate::tab::Tab;
+use lightcone_core::trace::Action;
 use lightcone_core::trace::frame::Status;
-use lightcone_core::trace::{Action, MessageChange};
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::features::script::ScriptCommand;
 use lightcone_model::page::Message;
 use lightcone_model::page::command::{Command, MenuRequest, MenuTarget};
 use lightcone_model::session::requests::options_for_node;
 use lightcone_model::session::{DrawCommand, DrawnArrow, LanePoint, StepEdit, ViewCommand};
+use lightcone_trace::MessageChange;
 
 fn menu(target: MenuTarget) -> Command {
     Command::Menu(Some(MenuRequest {

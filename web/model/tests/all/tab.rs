@@ -1,8 +1,9 @@
 //! A page in a simulated browser, with the user's ways to act on it and to look at it.
 
 use crate::browser::{Browser, SITE};
-use lightcone_core::labs::program::{self, Interpreter};
 use lightcone_diagram::scene::Scene;
+use lightcone_labs::program;
+use lightcone_labs::program::Interpreter;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::platform::Platform;
 use lightcone_model::page::{KeyPress, KeyTarget, Message, Page, parts};

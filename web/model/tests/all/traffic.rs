@@ -3,9 +3,10 @@
 use crate::helpers::{action_count, crash, record_id, records};
 use crate::tab::Tab;
 use lightcone_base::clock::Relation;
-use lightcone_core::labs::{BUILT_IN, LABS};
+use lightcone_core::labs::LABS;
 use lightcone_engine::story::Story;
 use lightcone_engine::traffic_pattern;
+use lightcone_labs::BUILT_IN;
 use lightcone_model::page::command::Command;
 use lightcone_model::session::descriptions::event_description;
 use lightcone_model::session::{LiveCommand, PlayerCommand, TrafficHalt};

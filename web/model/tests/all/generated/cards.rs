@@ -3,8 +3,9 @@
 mod pictures;
 mod sketch;
 
-use lightcone_core::labs::{BUILT_IN, LABS};
+use lightcone_core::labs::LABS;
 use lightcone_core::spec::LabSpec;
+use lightcone_labs::BUILT_IN;
 use lightcone_model::features::start::card_link;
 use serde_json::{Map, Value, json};
 

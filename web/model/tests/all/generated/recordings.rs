@@ -2,7 +2,8 @@
 //! to step through them.
 
 use super::{Files, assert_current, committed};
-use lightcone_core::labs::{self, BUILT_IN, program};
+use lightcone_core::labs;
+use lightcone_labs::{BUILT_IN, program};
 use lightcone_model::features::program::recording::{INDEX_FILE, Recording, link_key};
 use lightcone_model::persistence::share_link::{Link, LinkTarget};
 use lightcone_model::session::Session;
@@ -52,7 +53,7 @@ fn record_gallery() -> Files {
     for example in program::examples::ALL {
         let links = visit_program(&format!(
             "{}/{}",
-            labs::PROGRAMMABLE[0].spec().id,
+            lightcone_labs::PROGRAMMABLE[0].spec().id,
             example.id
         ))
         .unwrap();
