@@ -329,6 +329,8 @@ pub enum Request {
     Metrics,
     /// Asks the leader to change the membership.
     Members(server::membership::MembershipEdit),
+    /// Asks the leader to append an empty entry.
+    Noop,
 }
 
 impl Protocol for RaftLock {

@@ -254,8 +254,8 @@ pub enum ServerReplyNote {
     },
 }
 
-/// The results of a successful transfer. They are strings rather than an enum, because the released
-/// API and the trace hashes contain them as strings.
+/// The results of a successful transfer. They are strings rather than an enum, because the trace
+/// hashes contain them as strings.
 impl ServerReplyNote {
     pub(crate) const STEPPED_DOWN: &'static str = "stepped down";
     pub(crate) const LEADS_ALREADY: &'static str = "it leads already";

@@ -174,9 +174,10 @@ pub(crate) fn step(
             membership::finish_change(cx, server, ReconfigureResult::TooSlow, out)
         }
         Input::Timeout(_) => unreachable!("a server never arms a client's timer"),
-        Input::Request { id, request } if noop::is_request(request) => {
-            noop::on_request(cx, server, id, out)
-        }
+        Input::Request {
+            id,
+            request: Request::Noop,
+        } => noop::on_request(cx, server, id, out),
         Input::Request {
             id,
             request: Request::Transfer(to),

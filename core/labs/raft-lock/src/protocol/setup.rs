@@ -242,7 +242,7 @@ pub(crate) fn parse_request(
             };
         }
         "metrics" => return Ok(Request::Metrics),
-        noop::OPERATION => return Ok(Request::Members(noop::EDIT)),
+        noop::OPERATION => return Ok(Request::Noop),
         "add_server" | "remove_server" | "reconfigure" => {
             return parse_membership_edit(ctx, me, operation, args).map(Request::Members);
         }

@@ -1,22 +1,15 @@
 //! The operation `noop`: a leader appends an empty entry and replicates it. It needs no client, so
 //! a lecturer can make the logs of two leaders diverge.
 //!
-//! [`Request`] and [`ServerReplyNote`] are released, and cannot gain a variant. So this request is
-//! an edit of the members that names nobody, and its reply is a list of values.
+//! The trace hash covers a reply's note, so this one stays a list of values, as that of `metrics`.
 
-use super::membership::MembershipEdit;
 use super::{Server, replication};
-use crate::protocol::{Command, Effects, Index, Note, RaftLock, Request, ServerReplyNote};
+use crate::protocol::{Command, Effects, Index, Note, RaftLock, ServerReplyNote};
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::RecordId;
 
 pub(crate) const OPERATION: &str = "noop";
-pub(crate) const EDIT: MembershipEdit = MembershipEdit::AddVoter(0);
 const INDEX_KEY: &str = "appended";
-
-pub(crate) fn is_request(request: &Request) -> bool {
-    matches!(request, Request::Members(MembershipEdit::AddVoter(0)))
-}
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Reply {

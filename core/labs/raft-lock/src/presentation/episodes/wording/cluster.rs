@@ -260,7 +260,7 @@ pub(in crate::presentation::episodes) fn server_task(
         Request::Transfer(to) => {
             return Some(("Transfer", format!("hand over to {}", cx.ctx.name(*to))));
         }
-        _ if noop::is_request(request) => return Some(("Append", "append an entry".into())),
+        Request::Noop => return Some(("Append", "append an entry".into())),
         Request::Members(edit) => edit,
         Request::Metrics | Request::Client(..) => return None,
     };
