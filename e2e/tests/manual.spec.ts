@@ -2,10 +2,9 @@
 import { expect, test } from '../fixtures.ts';
 import { ready } from '../helpers.ts';
 
-test('the old help page leads to the manual, which has search, the chosen theme and a way back', async ({ page }) => {
+test('the manual has search, the chosen theme and a way back', async ({ page }) => {
   // This page has Rust code, for which mdBook would contact the playground by default.
-  await page.goto('./guides/logs.html');
-  await page.waitForURL('**/manual/logs.html');
+  await page.goto('./manual/logs.html');
   await expect(page.locator('html')).toHaveCSS('background-color', 'rgb(255, 255, 255)');
   await page.evaluate(() => localStorage.setItem('lightcone.theme', 'dark'));
 

@@ -18,18 +18,6 @@ use std::process::ExitCode;
 /// mdBook's colours for code, which `docs/theme/manual.css` replaces.
 const UNUSED_STYLES: [&str; 3] = ["highlight.css", "tomorrow-night.css", "ayu-highlight.css"];
 
-/// Released versions had the help on logs at this address.
-const FORMER_LOGS_PAGE: &str = "guides/logs.html";
-const LOGS_REDIRECT: &str = r#"<!DOCTYPE html>
-<html lang="en">
-<meta charset="utf-8">
-<meta http-equiv="refresh" content="0; url=../manual/logs.html">
-<link rel="icon" href="data:,">
-<title>Logs of your own programs</title>
-<p>This page is now part of <a href="../manual/logs.html">the manual</a>.</p>
-</html>
-"#;
-
 /// The contents of files by their relative paths, with `/` on every system.
 type Files = BTreeMap<String, Vec<u8>>;
 
@@ -45,18 +33,13 @@ pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Replaces `site/manual`, and writes the redirect to it. Fails on a dead link, and then leaves the
-/// site as it was.
+/// Replaces `site/manual`. Fails on a dead link, and then leaves the site as it was.
 pub(crate) fn build(root: &Path, site: &Path) -> Result<(), String> {
     let manual = render(root)?;
     links::check(&manual)?;
     let folder = site.join("manual");
     files::remove_folder(&folder)?;
-    write_files(&folder, &manual)?;
-    write_files(
-        site,
-        &Files::from([(FORMER_LOGS_PAGE.into(), LOGS_REDIRECT.into())]),
-    )
+    write_files(&folder, &manual)
 }
 
 /// Runs mdBook in a temporary folder, and returns what it wrote.
