@@ -19,7 +19,7 @@ use lightcone_core::protocol::{
 use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::{LabSpec, Values};
 use lightcone_core::trace::{Message, NodeId, Record, RecordKind, Trace};
-use lightcone_protocol::Of;
+use lightcone_protocol::LabFor;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use std::hint::black_box;
@@ -42,7 +42,7 @@ static SPEC: LabSpec = LabSpec {
     ..LabSpec::EMPTY
 };
 
-static LAB: Of<Relay> = Of::NEW;
+static LAB: LabFor<Relay> = LabFor::NEW;
 
 impl Protocol for Relay {
     type Setup = ();

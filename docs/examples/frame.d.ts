@@ -37,6 +37,6 @@ interface Frame {
       duplicate_ppm: number | null; fifo: boolean | null;
     }[];
   };
-  panels: object[]; // tagged by `panel` (core/sim/trace/src/frame.rs); the page's views may differ
+  panels: object[]; // tagged by `panel` (core/sim/trace/src/frame.rs); the lab's views, whose form may change
   rules: { rule: string; violated: number | null }[]; // the violation's record
 }

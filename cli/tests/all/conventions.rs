@@ -102,17 +102,15 @@ fn the_logical_axis_has_two_names() {
 }
 
 #[test]
-fn the_fault_limit_has_two_names_and_the_help_shows_both() {
+fn the_fault_limit_bounds_a_systematic_search() {
     let help = run_successfully("explore -h", "");
     let one_message = r#"{"format":"lightcone/1","lab":"vector-clocks","acts":[
         {"at_ms":1,"act":{"request":{"node":"P1","op":"send","args":{"to":"P2"}}}}]}"#;
     let scenario = temp_file("one-message.json", one_message);
-    for option in ["--max-faults", "--most-faults"] {
-        let output = run_line(&format!("explore FILE --systematic {option} 2"), &scenario);
-        // The request, the arrival and two faults.
-        assert_eq!(stdout_json(&output)["longest"], 4, "{option}");
-        assert!(help.contains(option), "{help}");
-    }
+    let output = run_line("explore FILE --systematic --max-faults 2", &scenario);
+    // The request, the arrival and two faults.
+    assert_eq!(stdout_json(&output)["longest"], 4);
+    assert!(help.contains("--max-faults"), "{help}");
 }
 
 #[test]

@@ -339,9 +339,12 @@ fn a_pdf_keeps_the_colours_of_emoji() {
     }
     let mut scene = Scene {
         width: 100.0,
+        height: 27.0,
         ..Scene::default()
     };
-    lightcone_export::picture::add_caption(&mut scene, "❌");
+    scene
+        .items
+        .push(lightcone_diagram::layout::Font::PLAIN.item((6.0, 15.0), "❌".into()));
     let has_colours = |rasterise: pdf::Rasterise| {
         let file = pdf::write(
             &scene,

@@ -1,7 +1,9 @@
-//! Compares the command line with the last release. A release may add anything, but must not change
-//! a built-in run or remove a JSON key, a name or an option.
+//! Compares the command line with the last release. A release may add anything. A changed run, or a
+//! removed JSON key, name or option, must be in the changelog and listed here.
+//!
+//! The listed differences are allowed but not required, so that the record can be renewed.
 
-use crate::common::{lightcone, shared_data, stdout, temp_file};
+use crate::common::{lightcone, shared_data, stdout};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
@@ -26,6 +28,11 @@ const CORRECTED: [(&str, &[&str]); 10] = [
     ),
     ("raft-lock/two-changes", &["change-committed"]),
 ];
+
+/// Fields of a process in `state` that only repeated another.
+const REMOVED_FIELDS: [&str; 5] = ["stands", "asks", "does", "then", "has seen"];
+
+const REMOVED_OPTIONS: [&str; 1] = ["--most-faults"];
 
 /// The tables of `labs --json`, and the key that names each row.
 const TABLES: [(&str, &str); 5] = [
@@ -60,6 +67,13 @@ fn key_paths(value: &Value, path: &str) -> BTreeSet<String> {
         key_paths(inner, &path).into_iter().chain([path])
     };
     object.iter().flat_map(with_inner).collect()
+}
+
+fn is_removed(name: &str) -> bool {
+    match name.split('.').collect::<Vec<_>>()[..] {
+        ["", "state", _process, field] => REMOVED_FIELDS.contains(&field),
+        _ => REMOVED_OPTIONS.contains(&name),
+    }
 }
 
 fn spec_names(lab: &Value) -> BTreeSet<String> {
@@ -137,65 +151,22 @@ fn everything_released_still_works() {
         let correction = CORRECTED
             .iter()
             .find(|(scenario, _)| entry.strip_prefix("run ") == Some(scenario));
-        let is_corrected = correction.is_some();
-        let mut expected_rules: Vec<&str> = items(&expected[3]).map(text).collect();
-        expected_rules.extend(correction.iter().flat_map(|(_, rules)| *rules));
-        expected_rules.sort_unstable();
-        if is_corrected && result == *expected {
-            differences.push(format!(
-                "{entry}: is listed as corrected, but equals the release"
-            ));
-        } else if result[0] != expected[0]
-            || items(&result[3]).map(text).ne(expected_rules)
-            || !is_corrected && result != *expected
-        {
+        let is_corrected = correction.is_some_and(|(_, added_rules)| {
+            let mut rules: Vec<&str> = items(&expected[3]).map(text).collect();
+            rules.extend(*added_rules);
+            rules.sort_unstable();
+            result[0] == expected[0] && items(&result[3]).map(text).eq(rules)
+        });
+        if result != *expected && !is_corrected {
             differences.push(format!("{entry}: {expected} is now {result}"));
         }
         let missing: Vec<&str> = items(&released["has"])
             .map(text)
-            .filter(|name| !present.contains(*name))
+            .filter(|name| !present.contains(*name) && !is_removed(name))
             .collect();
         if !missing.is_empty() {
             differences.push(format!("{entry}: no longer has {}", missing.join(", ")));
         }
     }
     assert!(differences.is_empty(), "{differences:#?}");
-}
-
-#[test]
-fn renamed_state_keys_also_appear_under_their_former_names() {
-    for (lab, client, op, renamed) in [
-        (
-            "raft-lock",
-            "client_A",
-            "locks",
-            [("server", "asks"), ("request", "does"), ("pending", "then")],
-        ),
-        (
-            "zk-lock",
-            "c1",
-            "read",
-            [
-                ("last zxid", "has seen"),
-                ("request", "does"),
-                ("pending", "then"),
-            ],
-        ),
-    ] {
-        let act = json!({"at_ms": 1, "act": {"request": {"node": client, "op": op}}});
-        let scenario =
-            json!({"format": "lightcone/1", "lab": lab, "acts": [act, act, act], "until_ms": 2});
-        let run = parse(&stdout(&lightcone(&[
-            "run",
-            &temp_file("former-keys.json", &scenario.to_string()),
-            "--json",
-        ])));
-        let state = &run["state"][client];
-        for (current, former) in renamed {
-            assert!(
-                state[current].is_string() && state[former] == state[current],
-                "{lab}, {former}: {state}"
-            );
-        }
-    }
 }

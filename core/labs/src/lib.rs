@@ -9,7 +9,6 @@ mod split_lab;
 pub use lightcone_causal_kv as causal_kv;
 pub use lightcone_causal_multicast as causal_multicast;
 pub use lightcone_lab_common as common;
-pub use lightcone_lab_common::legacy_moment_names;
 pub use lightcone_mesi as mesi;
 pub use lightcone_program as program;
 pub use lightcone_queue as queue;

@@ -176,7 +176,7 @@ pub(crate) fn scaled_minimum(full_count: u64) -> usize {
 
 /// What is visible at a run's cursor.
 pub(crate) fn visible_state(run: &Run) -> VisibleState {
-    (run.frame(), [run.views(), run.panels()].concat())
+    (run.frame(), run.views())
 }
 
 /// Reads public data with known answers from `LIGHTCONE_DATA` or from beside the project. The data

@@ -6,7 +6,6 @@ use crate::common::builtin_scenario;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::LABS;
 use lightcone_core::trace::RecordKind;
-use lightcone_diagram::DiagramIndex;
 
 /// A built-in scenario, played to its end.
 fn run_builtin(lab: &str, scenario: &str) -> Run {
@@ -42,27 +41,5 @@ fn every_timeout_and_the_sends_it_causes_are_explained() {
                 }
             }
         }
-    }
-}
-
-#[test]
-fn key_moments_include_the_subject_of_the_scenario() {
-    for (lab, scenario, expected) in [
-        ("zk-lock", "sleeper", "file: rejected: write 1 by c1"),
-        ("zk-lock", "holder-crash", "expired"),
-        ("raft-lock", "deadlock-two", "deadlock"),
-        ("queue", "consumer-crash", "visibility timeout expired"),
-        ("queue", "poison", "dead letter"),
-    ] {
-        let run = run_builtin(lab, scenario);
-        let moments: Vec<String> = DiagramIndex::of(&run)
-            .moments(&run)
-            .into_iter()
-            .map(|moment| moment.words)
-            .collect();
-        assert!(
-            moments.iter().any(|words| words.contains(expected)),
-            "{lab}/{scenario}: {moments:#?}"
-        );
     }
 }

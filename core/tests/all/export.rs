@@ -11,7 +11,7 @@ use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
     DiagramIndex, DiagramView, FigurePreset, RecordFilter, default_view, figure_view, lay_out,
 };
-use lightcone_export::picture::{add_caption, tex, tex_escape, typst};
+use lightcone_export::picture::{tex, tex_escape, typst};
 use lightcone_export::{ExportFormat, csv, jsonl, mermaid, plantuml, selected_records, shiviz};
 use lightcone_trace::LAYER_LINK;
 use lightcone_trace::causality::{is_event, relation};
@@ -355,8 +355,11 @@ fn special_characters_survive_every_export_format() {
         &DiagramView::whole(1_200.0, 3, 0.0, 100_000.0),
         &run.frame(),
     );
-    // A label is cut short; a caption is not.
-    add_caption(&mut scene, &run.scenario().title);
+    // A label is cut short, so add the whole text.
+    let title = run.scenario().title.clone();
+    scene
+        .items
+        .push(lightcone_diagram::layout::Font::PLAIN.item((6.0, 15.0), title));
     let tex = tex::write(&scene, Theme::Light, typed);
     assert!(
         tex.contains(r"\lcunknown{4E2D}") && tex.contains(r"\ensuremath{\parallel}"),

@@ -51,7 +51,6 @@ mod queue;
 mod raft_lock;
 mod reasons;
 mod regressions;
-mod released_panels;
 mod reliable_link;
 mod replay;
 mod repository;

@@ -13,7 +13,7 @@ use lightcone_diagram::scene::{Scene, Shape, ShapeOwner};
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
     Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
-    FigureRequest, FigureSize, RunFigure, automatic_steps, fit_figure, fit_story_figure, lay_out,
+    FigureRequest, FigureSize, ResolvedSteps, RunFigure, fit_figure, fit_story_figure, lay_out,
     round_trip_of, svg,
 };
 use lightcone_engine::event_ref::find_step_event;
@@ -291,7 +291,7 @@ fn refusals_and_changes_of_the_network_give_their_details() {
             {"at_ms":1,"act":{"network":{"delay_ms":{"uniform":[8,16]},"loss":0.125}}},
             {"at_ms":2,"act":{"restart":{"node":"P1"}}}]}"#,
     ));
-    let steps = automatic_steps(&run, &DiagramIndex::of(&run), 0..run.trace().len(), 0);
+    let steps = ResolvedSteps::with_story(&run, &Story::of(&run)).events;
     assert_eq!(
         steps.iter().map(|step| &step.step.says).collect::<Vec<_>>(),
         [
@@ -300,7 +300,10 @@ fn refusals_and_changes_of_the_network_give_their_details() {
         ]
     );
     for step in steps {
-        assert_eq!(find_step_event(&step.step.event, &run), Ok(step.id));
+        assert_eq!(
+            find_step_event(&step.to_stored(&run).event, &run),
+            Ok(step.id)
+        );
         assert_eq!(run.reasons(step.id).len(), 1);
     }
 }

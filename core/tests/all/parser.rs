@@ -255,11 +255,11 @@ fn smoke_run(scenario: Scenario) -> u32 {
     for id in (0..len).step_by(1 + len as usize / 20) {
         let _ = run.json_line(id);
     }
-    let _ = (run.frame(), run.panels(), run.views());
+    let _ = (run.frame(), run.views());
     let _ = run.hash();
     run.seek(len / 2);
     run.next_us();
-    let _ = (run.frame(), run.panels(), run.views());
+    let _ = (run.frame(), run.views());
     len
 }
 

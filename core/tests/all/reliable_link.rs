@@ -9,7 +9,7 @@ use lightcone_core::protocol::{
 };
 use lightcone_core::spec::{LabSpec, Operation, Param, ParamType, Setup, Values};
 use lightcone_core::trace::{NodeId, RecordKind};
-use lightcone_protocol::Of;
+use lightcone_protocol::LabFor;
 use std::collections::BTreeMap;
 
 /// A protocol that only sends a number to another process.
@@ -35,7 +35,7 @@ static SPEC: LabSpec = LabSpec {
     operations: &OPERATIONS,
     ..LabSpec::EMPTY
 };
-static LAB: Of<Pipe> = Of::NEW;
+static LAB: LabFor<Pipe> = LabFor::NEW;
 
 impl Protocol for Pipe {
     type Setup = ();

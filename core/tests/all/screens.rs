@@ -12,7 +12,7 @@ use lightcone_diagram::tooltips::describe_event;
 use lightcone_engine::HintedRecord;
 use lightcone_export::table::TextTable;
 use lightcone_figures::ViewId;
-use lightcone_spec::{ExerciseKind, LegacyName};
+use lightcone_spec::ExerciseKind;
 
 fn panel(run: &Run, title: &str) -> Panel {
     run.views()
@@ -401,7 +401,11 @@ fn a_lost_reply_does_not_read_like_a_lost_update() {
         "the message “ok, counter 0” is lost: its receiver was down"
     );
     assert_eq!(
-        LegacyName::reword(run.scenario().lab.spec().former, "zk-lock", &text),
+        lightcone_spec::migrations::former_wording(
+            run.scenario().lab.spec().former,
+            "zk-lock",
+            &text
+        ),
         label
     );
 }

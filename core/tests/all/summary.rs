@@ -310,7 +310,7 @@ fn a_run_without_steps_is_told_in_the_words_of_its_protocol() {
         let is_shown = |word: &str| texts.iter().any(|text| text.starts_with(word));
         let missing: Vec<_> = words.iter().filter(|word| !is_shown(word)).collect();
         assert!(
-            missing.is_empty() && !scene.is_torn,
+            missing.is_empty(),
             "{lab} lacks {missing:?} among {texts:?}"
         );
     }

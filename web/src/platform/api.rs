@@ -104,14 +104,10 @@ impl ApiBuilder {
 
 #[split_point("tools")]
 fn frame_with_panels(session: &Session) -> JsResult {
-    let frame = session
-        .run()
-        .with_ids()
-        .frame()
-        .with_legacy_fields(session.lab().spec());
+    let run = session.run().with_ids();
     let snapshot = FrameWithPanels {
-        frame: &frame,
-        panels: &session.run().panels(),
+        frame: &run.frame(),
+        panels: &run.panels(),
     };
     Ok(snapshot.serialize(&serde_wasm_bindgen::Serializer::json_compatible())?)
 }

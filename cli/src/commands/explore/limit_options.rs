@@ -22,7 +22,7 @@ pub(super) struct LimitOptions {
     #[arg(long)]
     faults: Option<String>,
     /// Maximum number of faults per run [default with --systematic: 0]
-    #[arg(long, visible_alias = "most-faults", value_name = "N", value_parser = number(0, FAULTS_MAX))]
+    #[arg(long, value_name = "N", value_parser = number(0, FAULTS_MAX))]
     max_faults: Option<u64>,
 }
 

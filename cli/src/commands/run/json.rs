@@ -135,7 +135,7 @@ fn measures_json(measured: &Measurements) -> String {
     o.end()
 }
 
-/// These keys were released as integers, so they have the whole part of their measure.
+/// These keys are integers, so they have the whole part of their measure.
 fn metrics_json(run: &Run, stats: &RecordStats, measured: &Measurements) -> String {
     let mut o = JsonObject::new();
     o.int("messages", run.trace().message_count());
@@ -171,7 +171,7 @@ fn output_json(run: &Run, id: u32) -> String {
 }
 
 fn state_json(run: &Run) -> String {
-    let frame = run.frame().with_legacy_fields(run.scenario().lab.spec());
+    let frame = run.frame();
     let mut o = JsonObject::new();
     for process in &frame.processes {
         let mut p = JsonObject::new();

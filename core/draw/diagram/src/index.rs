@@ -1,6 +1,5 @@
 //! Fast lookups for the diagram: arrows and holds by time, logical steps, status changes.
 
-mod compat;
 mod compressed_axis;
 mod delays;
 mod foreground;
@@ -111,7 +110,6 @@ pub struct DiagramIndex {
     arrows: IntervalIndex<Arrow>,
     pub(crate) retransmissions: retransmissions::Retransmissions,
     delays: delays::Delays,
-    holds: compat::HoldTracker,
     /// The logical step of each record.
     steps: Vec<u32>,
     /// Records that change a status: crash, restart, pause, resume, partition, heal.
@@ -154,7 +152,7 @@ pub fn has_mark(kind: RecordKind) -> bool {
 }
 
 /// Whether a record stops a process or starts it again.
-pub(crate) fn changes_status(kind: RecordKind) -> bool {
+pub fn changes_status(kind: RecordKind) -> bool {
     use RecordKind::{Crash, Pause, Restart, Resume};
     matches!(kind, Crash | Restart | Pause | Resume)
 }
@@ -270,7 +268,6 @@ impl DiagramIndex {
             if let Some((from_us, arrow)) = arrow_ending_at(trace, id, record) {
                 self.arrows.push(from_us, record.at_us, arrow);
             }
-            self.holds.add_record(run, id, record);
             self.update_foreground(trace, id, band_change.is_some());
             self.list_by_kind(run, id, record);
         }
@@ -322,6 +319,11 @@ impl DiagramIndex {
             }
         }
         self.indexed_band_changes = trace.bands.len();
+    }
+
+    /// The number of records that the index covers.
+    pub const fn indexed_records(&self) -> u32 {
+        self.indexed_records
     }
 
     /// All known phases, including those after the cursor.

@@ -7,7 +7,7 @@ pub use crate::scene::footer::{DiagramNote, LegendSymbol};
 use crate::scene::{Rect, Scene, SceneItem, Shape};
 use crate::theme::ColourRole;
 use crate::words::Words;
-use crate::{DiagramIndex, DiagramView, tear_edges};
+use crate::{DiagramIndex, DiagramView};
 use lightcone_engine::Run;
 use lightcone_trace::RecordKind;
 use lightcone_trace::hints::BandKey;
@@ -101,14 +101,8 @@ impl LegendSymbol {
                     .map(|(shape, ink)| SceneItem::new(shape, ink.unwrap_or(ColourRole::Muted)));
                 (MARK_ICON_PX, items.collect())
             }
-            LegendSymbol::Routine | LegendSymbol::Vote { .. } => {
-                (ARROW_ICON_PX, arrow(None, FAINT_ALPHA))
-            }
+            LegendSymbol::Routine => (ARROW_ICON_PX, arrow(None, FAINT_ALPHA)),
             LegendSymbol::Notification => (ARROW_ICON_PX, arrow(Some((4.0, 2.5)), 1.0)),
-            LegendSymbol::Tear => {
-                let edges = tear_edges(centre.0, 1.0, ROW_HEIGHT - 1.0);
-                (MARK_ICON_PX, edges.map(muted).to_vec())
-            }
             LegendSymbol::Violation => {
                 let ring = Shape::Ring {
                     at: centre,

@@ -11,7 +11,6 @@
 mod axis;
 mod caption;
 mod causes;
-mod compat;
 mod content;
 mod damage;
 mod defects;
@@ -44,18 +43,14 @@ mod words;
 
 pub use axis::{Axis, LOGICAL_STEP};
 pub use caption::{Caption, FigureText, OmittedTexts, PartText};
-pub use compat::moments::KeyMoment;
-pub use compat::{automatic_steps, fit_highlights, step_at, tear_edges};
 pub use content::mark_changes;
 pub use damage::{Repaint, Scroll};
 pub use defects::Defects;
 pub use figure::RunFigure;
 pub use folding::round_trip_of;
 pub use geometry::Orientation;
-pub use index::{Arrow, DiagramIndex, IdleGap, Phase, PhaseTracker, has_mark};
-pub use message_kinds::{
-    LINK_LAYER, drawn_message, kind_of_message, message_kind_of_record, message_style_index,
-};
+pub use index::{Arrow, DiagramIndex, IdleGap, Phase, PhaseTracker, changes_status, has_mark};
+pub use message_kinds::{LINK_LAYER, drawn_message, kind_of_message, message_kind_of_record};
 pub use mode::Mode;
 pub use overview::OverviewPlan;
 pub use paper::Paper;
@@ -65,7 +60,7 @@ pub use selection::{
     DefaultView, DetailLevel, DetailRequest, FIT_TOLERANCE, FigureRequest, FigureSize, Framing,
     Highlights, KeyEvent, LaneChoice, LaneHeading, RecordFilter, ResolvedSteps, Rows, RowsWindow,
     ScriptedSteps, StepRow, axis_range, default_view, figure_view, fit_figure, fit_story_figure,
-    landing_time_us, range_with_margins,
+    landing_time_us, range_with_margins, step_at,
 };
 pub use sheet::ImportedFigure;
 pub use sources::history::{

@@ -158,7 +158,6 @@ pub fn point_before_end(from: Point, to: Point, pixels: f32) -> Point {
 }
 
 /// A closed path around a rectangle with round corners.
-#[doc(hidden)]
 pub fn outline_points(rect: Rect, radius: f32) -> Vec<Point> {
     let Shape::Polygon(mut points) = rounded_rect(rect, radius) else {
         unreachable!("a rounded rectangle is a polygon")

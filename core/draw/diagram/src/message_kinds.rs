@@ -28,21 +28,6 @@ pub fn message_kind_of_record(run: &Run, record: &Record) -> Option<&'static str
     }
 }
 
-/// The index of a message kind's shape and colour. For kinds that the lab declares, it is the same
-/// in every run.
-pub fn message_style_index(run: &Run, index: &DiagramIndex, message_kind: &str) -> usize {
-    let declared = run.scenario().lab.spec().sorts;
-    let undeclared = index
-        .kinds()
-        .iter()
-        .filter(|kind| !declared.contains(kind) && **kind != LINK_LAYER);
-    declared
-        .iter()
-        .chain(undeclared)
-        .position(|kind| *kind == message_kind)
-        .unwrap_or(declared.len())
-}
-
 /// The label on the arrow of a message's copy, longest wording first. It may have none.
 pub(crate) fn label_wordings(
     run: &Run,

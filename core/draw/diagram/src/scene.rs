@@ -218,8 +218,6 @@ pub struct Scene {
     /// Printed width, if one was requested.
     pub millimetres: Option<f32>,
     pub folds: Vec<GapHitbox>,
-    /// Always false. It remains for code outside this repository.
-    pub is_torn: bool,
     /// Visible rounds of messages that have a label to show: (labelled, total).
     pub named: (u32, u32),
     /// Number of clock labels that did not fit.

@@ -45,7 +45,7 @@ pub fn describe_event(run: &Run, id: RecordId) -> String {
                 format!("{name} receives {label} from {from}")
             }
         }
-        // This label is part of the released trace format, so it cannot be reworded.
+        // This label is part of the trace format, so it cannot be reworded.
         RecordKind::Deliver if let Some(description) = label.strip_prefix("deliver ") => {
             format!("{name} delivers {description}")
         }

@@ -8,7 +8,6 @@
 //!
 //! This crate does no I/O or layout and depends on no particular lab.
 
-mod compat;
 pub mod csv;
 pub mod history;
 pub mod mermaid;

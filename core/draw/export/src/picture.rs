@@ -15,8 +15,7 @@ pub mod tex;
 mod tex_escape;
 pub mod typst;
 
-pub use crate::compat::add_legend;
-pub use caption::{add_caption, caption_words};
+pub use caption::caption_words;
 pub use legibility::{missing_characters_warning, text_warning};
 pub use lightcone_diagram::legend::{LegendSymbol, wrap_text};
 pub(crate) use tex_escape::alphabet_macros;

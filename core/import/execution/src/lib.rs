@@ -13,7 +13,6 @@
 
 mod bands;
 mod clock;
-mod compat;
 mod diff;
 mod execution;
 mod happened_before;

@@ -17,7 +17,6 @@
 
 mod causal;
 mod check;
-mod compat;
 mod model;
 mod operation;
 mod parse;

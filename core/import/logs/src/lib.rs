@@ -21,7 +21,6 @@
 
 mod clock;
 mod clockless;
-mod compat;
 mod corrections;
 mod field_names;
 mod format;

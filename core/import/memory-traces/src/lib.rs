@@ -8,7 +8,6 @@
 )]
 
 mod analysis;
-mod compat;
 mod generate;
 mod trace_file;
 mod trace_parser;

@@ -172,10 +172,6 @@ impl Presentation for CausalKv {
         Some(cards::cards(prefix, processes))
     }
 
-    fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
-        crate::compat::panels(ctx, processes)
-    }
-
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         panels::views(prefix, processes)
     }
@@ -228,8 +224,6 @@ impl Presentation for CausalKv {
             ("keys", keys),
         ]
     }
-
-    lightcone_protocol::former_hooks!(rule_for_event, explain_event, explain_panel_item, checks);
 
     fn traffic_pattern(
         ctx: &Ctx,

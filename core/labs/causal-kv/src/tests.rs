@@ -406,7 +406,7 @@ fn awkward_values_and_keys_arrive_unchanged() {
         );
         let short = |line: &Value| json_string(&line["label"]).chars().count() < 120;
         assert!(lines.iter().all(short), "labels stay short");
-        assert!(!run.panels().is_empty() && !run.views().is_empty());
+        assert!(!run.views().is_empty());
     }
 }
 

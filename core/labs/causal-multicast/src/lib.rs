@@ -36,7 +36,6 @@
 )]
 
 mod checks;
-mod compat;
 mod presentation;
 mod protocol;
 mod scenarios;

@@ -136,10 +136,6 @@ impl Presentation for CausalMulticast {
         Some(cards::cards(prefix, processes))
     }
 
-    fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
-        crate::compat::panels(ctx, processes)
-    }
-
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         panels::views(prefix, processes)
     }
@@ -160,8 +156,6 @@ impl Presentation for CausalMulticast {
             ("held_now", sum(|disk| disk.buffer.len() as u64)),
         ]
     }
-
-    lightcone_protocol::former_hooks!(rule_for_event, explain_event, explain_panel_item, checks);
 
     fn traffic_pattern(
         _ctx: &Ctx,

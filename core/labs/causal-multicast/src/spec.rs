@@ -141,7 +141,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
         operations: &["multicast"],
         ..ExerciseSettings::DEFAULT
     },
-    former: lightcone_lab_common::former_names::FORMER_NAMES,
+    former: lightcone_lab_common::migrations::FORMER_NAMES,
     screen: scenarios::SCREEN,
     ..LabSpec::EMPTY
 };

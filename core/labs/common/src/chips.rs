@@ -1,6 +1,5 @@
 //! Parts of the tables of chips that several labs show.
 
-use lightcone_base::json::millis_text;
 use lightcone_protocol::{Context, ProcessView, Protocol};
 use lightcone_trace::NodeId;
 use lightcone_trace::frame::{Chip, ChipStyle};
@@ -21,12 +20,6 @@ pub const fn omission_note(has_omitted_rows: bool) -> &'static str {
 /// A cell without a value.
 pub fn dash() -> Vec<Chip> {
     vec![Chip::muted("–")]
-}
-
-/// A time or a duration, to a tenth of a millisecond. Only released code uses it.
-pub fn format_ms(us: u64) -> String {
-    let rounded = us.saturating_add(50) / 100 * 100;
-    format!("{} ms", millis_text(if us < 100 { us } else { rounded }))
 }
 
 /// A row's header: the name of a process, and whether it is down.

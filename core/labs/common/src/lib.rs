@@ -11,34 +11,24 @@
     )
 )]
 
+pub mod cards;
 pub mod chips;
 pub mod client;
-mod compat;
 pub mod deliveries;
 pub mod delivery_log;
+pub mod display;
 pub mod episodes;
 pub mod exclusion;
 pub mod held_back;
+pub mod lab_names;
 pub mod labels;
 pub mod lock_band;
+pub mod migrations;
 pub mod number_set;
 pub mod peers;
 pub mod process_names;
 pub mod same_prefix;
-pub mod step;
-
-// For the built-in labs only, and free to change.
-#[doc(hidden)]
-pub mod cards;
-#[doc(hidden)]
-pub mod display;
-#[doc(hidden)]
-pub mod lab_names;
-#[doc(hidden)]
 pub mod situations;
-#[doc(hidden)]
+pub mod step;
 pub mod traffic;
-#[doc(hidden)]
 pub mod user_text;
-
-pub use compat::{former_names, legacy_moment_names};

@@ -15,7 +15,6 @@ pub const PROCESSES_MAX: u64 = 26;
 ///
 /// In a pattern, `a|b` is either word and `a?` is optional. `$a` captures a word, `@a` a process,
 /// and with `+` several. [`lightcone_protocol::ScriptProfile::phrases`] defines the notation.
-#[doc(hidden)]
 pub const PHRASES: &[(&str, &str)] = &[
     (
         "do|has|perform|execute? a|an? local|internal event|step|work?",

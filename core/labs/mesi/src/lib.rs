@@ -48,7 +48,6 @@
 )]
 
 mod checks;
-mod compat;
 mod presentation;
 mod protocol;
 mod scenarios;

@@ -129,10 +129,6 @@ impl Presentation for Mesi {
         Some(cards::cards(prefix.ctx, processes))
     }
 
-    fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
-        crate::compat::panels(ctx, processes)
-    }
-
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         panels::views(prefix, processes)
     }
@@ -215,8 +211,6 @@ impl Presentation for Mesi {
         }
         metrics
     }
-
-    lightcone_protocol::former_hooks!(rule_for_event, explain_event, explain_panel_item, checks);
 
     fn traffic_pattern(
         ctx: &Ctx,

@@ -204,10 +204,6 @@ impl Presentation for Python {
         Some(cards::cards(prefix, processes))
     }
 
-    fn panels(ctx: &Context<Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
-        panels::panels(ctx, processes)
-    }
-
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         views::panels(prefix, processes)
             .into_iter()

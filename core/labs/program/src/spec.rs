@@ -1,6 +1,7 @@
 //! Builds a lab's specification from the description of a program.
 
 pub(crate) mod clocks;
+mod migrations;
 pub(crate) mod script;
 
 use crate::description::{self, CRASH_STOP, Description, panel_views};
@@ -10,11 +11,10 @@ use crate::recorded_verdict::RecordedVerdict;
 use clocks::CLOCKS_SETTING;
 use lightcone_base::format::capitalised;
 use lightcone_base::json::{JsonObject, JsonValue, quote};
-use lightcone_lab_common::former_names::FORMER_NAMES;
 use lightcone_scenario::{FORMAT, PROGRAM_KEY, TESTS_KEY, UNTIL_US_DEFAULT};
 use lightcone_spec::{
-    BuiltinScenario, DiagramStyle, DisabledScenario, LabSpec, LegacyName, Operation, Param,
-    ParamType, Program, Rule, RuleKind, ScreenHints, Switch, TIME_US_MAX, TimerSpec,
+    BuiltinScenario, DiagramStyle, DisabledScenario, LabSpec, Operation, Param, ParamType, Program,
+    Rule, RuleKind, ScreenHints, Switch, TIME_US_MAX, TimerSpec,
 };
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
@@ -180,26 +180,11 @@ pub(crate) fn build_spec(
             panes: pane_titles(description),
             ..SPEC.screen
         },
-        former: former_names(&source.text),
+        former: migrations::former_phrases(&source.text),
         program: Some(program),
         rules,
         ..SPEC
     }
-}
-
-/// The rows for all labs, and those of the gallery's program with the same title, such as
-/// `program/paxos`.
-fn former_names(source: &str) -> &'static [LegacyName] {
-    let example =
-        examples::example_with_title(source).map(|example| format!("{}/{}", SPEC.id, example.id));
-    leak_slice(FORMER_NAMES.iter().filter_map(|row| match *row {
-        LegacyName::Phrase(lab, current, former)
-            if lab.is_empty() || Some(lab) == example.as_deref() =>
-        {
-            Some(LegacyName::Phrase("", current, former))
-        }
-        _ => None,
-    }))
 }
 
 /// The program's own settings come first. Each hides the built-in one of its name.

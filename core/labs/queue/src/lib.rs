@@ -85,7 +85,6 @@
 )]
 
 mod checks;
-mod compat;
 mod presentation;
 mod protocol;
 mod scenarios;

@@ -160,10 +160,6 @@ impl Presentation for Queue {
         Some(cards::cards(prefix.ctx, processes))
     }
 
-    fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
-        crate::compat::panels::panels(ctx, processes)
-    }
-
     fn ring_details(
         prefix: &TracePrefix<'_, Self>,
         processes: &[ProcessView<'_, Self>],
@@ -230,14 +226,6 @@ impl Presentation for Queue {
     fn checks(ctx: &Ctx) -> Vec<RuleCheck<Self>> {
         checks::all_checks(ctx)
     }
-
-    lightcone_protocol::former_hooks!(
-        rule_for_event,
-        explain_event,
-        explain_panel_item,
-        timing_advice,
-        checks
-    );
 
     fn traffic_pattern(
         ctx: &Ctx,

@@ -595,7 +595,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
         span_us: 400_000,
         ..DiagramStyle::PLAIN
     },
-    former: lightcone_lab_common::former_names::FORMER_NAMES,
+    former: lightcone_lab_common::migrations::FORMER_NAMES,
     screen: crate::scenarios::SCREEN,
     ..LabSpec::EMPTY
 };

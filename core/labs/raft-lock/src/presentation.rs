@@ -225,10 +225,6 @@ impl Presentation for RaftLock {
         Some(cards::cards(prefix.ctx, processes))
     }
 
-    fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
-        crate::compat::panels(ctx, processes)
-    }
-
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         panels::views(prefix, processes)
     }
@@ -284,14 +280,6 @@ impl Presentation for RaftLock {
     fn meter(ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {
         Some(Box::new(meter::ClusterMeter::new(&ctx.setup)))
     }
-
-    lightcone_protocol::former_hooks!(
-        rule_for_event,
-        explain_event,
-        explain_panel_item,
-        timing_advice,
-        checks
-    );
 
     fn traffic_pattern(
         _ctx: &Ctx,

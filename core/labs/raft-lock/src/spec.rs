@@ -786,7 +786,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
         routine_timers: &["heartbeat", "quorum", "keepalive"],
         ..DiagramStyle::PLAIN
     },
-    former: lightcone_lab_common::former_names::FORMER_NAMES,
+    former: lightcone_lab_common::migrations::FORMER_NAMES,
     screen: crate::scenarios::SCREEN,
     ..LabSpec::EMPTY
 };

@@ -40,7 +40,6 @@
 )]
 
 mod checks;
-mod compat;
 mod presentation;
 mod protocol;
 mod scenarios;

@@ -142,10 +142,6 @@ impl Presentation for TotalOrder {
         Some(cards::cards(prefix, processes))
     }
 
-    fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
-        crate::compat::panels(ctx, processes)
-    }
-
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         panels::views(prefix, processes)
     }
@@ -181,8 +177,6 @@ impl Presentation for TotalOrder {
         }
         metrics
     }
-
-    lightcone_protocol::former_hooks!(rule_for_event, explain_event, explain_panel_item, checks);
 
     fn traffic_pattern(
         _ctx: &Ctx,

@@ -22,8 +22,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::convert::Infallible;
 use std::sync::Arc;
 
-/// Number of recent deliveries kept for cards and the released "Deliveries" panel. The checks track
-/// the full order.
+/// Number of recent deliveries kept for cards. The checks track the full order.
 const RECENT_MAX: usize = 32;
 
 /// The totally ordered multicast protocol.

@@ -174,7 +174,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
         compress_time: true,
         ..DiagramStyle::PLAIN
     },
-    former: lightcone_lab_common::former_names::FORMER_NAMES,
+    former: lightcone_lab_common::migrations::FORMER_NAMES,
     screen: scenarios::SCREEN,
     ..LabSpec::EMPTY
 };

@@ -209,8 +209,6 @@ impl Presentation for VectorClocks {
         )]
     }
 
-    lightcone_protocol::former_hooks!(rule_for_event, explain_panel_item, checks);
-
     fn traffic_pattern(
         ctx: &Context<Self>,
         _processes: &[ProcessView<'_, Self>],

@@ -80,7 +80,7 @@ pub(super) static SPEC: LabSpec = LabSpec {
         size: &[("processes", [3, 4, 5])],
         ..ExerciseSettings::DEFAULT
     },
-    former: lightcone_lab_common::former_names::FORMER_NAMES,
+    former: lightcone_lab_common::migrations::FORMER_NAMES,
     screen: scenarios::SCREEN,
     ..LabSpec::EMPTY
 };

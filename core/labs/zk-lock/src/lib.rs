@@ -49,7 +49,6 @@
 )]
 
 mod checks;
-mod compat;
 mod presentation;
 mod protocol;
 mod scenarios;

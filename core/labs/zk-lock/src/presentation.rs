@@ -177,10 +177,6 @@ impl Presentation for ZkLock {
         Some(cards::cards(prefix.ctx, processes))
     }
 
-    fn panels(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
-        crate::compat::panels(ctx, processes)
-    }
-
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         panels::views(prefix, processes)
     }
@@ -216,14 +212,6 @@ impl Presentation for ZkLock {
     fn meter(_ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {
         Some(Box::new(meter::ClientViewMetrics::default()))
     }
-
-    lightcone_protocol::former_hooks!(
-        rule_for_event,
-        explain_event,
-        explain_panel_item,
-        timing_advice,
-        checks
-    );
 
     fn traffic_pattern(
         ctx: &Ctx,

@@ -20,7 +20,6 @@
 )]
 
 pub mod clock;
-mod compat;
 pub mod decode;
 pub mod format;
 pub mod ids;

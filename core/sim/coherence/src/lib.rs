@@ -19,7 +19,6 @@
 mod access_table;
 mod accesses;
 mod cache;
-mod compat;
 mod counters;
 mod snooping_bus;
 mod transitions;

@@ -3,7 +3,8 @@
 
 use crate::Run;
 use lightcone_base::json::JsonValue;
-use lightcone_spec::{LegacyName, TIME_US_MAX};
+use lightcone_spec::TIME_US_MAX;
+use lightcone_spec::migrations::former_wording;
 use lightcone_trace::{NO_NODE, RecordId, RecordKind};
 use std::fmt;
 
@@ -244,12 +245,7 @@ impl EventRef {
             return found;
         }
         candidates
-            .filter(|&id| {
-                contains(
-                    &LegacyName::reword(spec.former, spec.id, &run.label(id)),
-                    text,
-                )
-            })
+            .filter(|&id| contains(&former_wording(spec.former, spec.id, &run.label(id)), text))
             .collect()
     }
 

@@ -13,7 +13,6 @@
     reason = "results must be the same on every platform"
 )]
 
-mod compat;
 pub mod event_ref;
 pub mod explore;
 mod hash;

@@ -136,7 +136,6 @@ pub struct Measurements {
 }
 
 /// Measures a run a batch of records at a time, so that the run may discard them afterwards.
-#[doc(hidden)]
 #[non_exhaustive]
 pub struct Measurer {
     next_id: RecordId,

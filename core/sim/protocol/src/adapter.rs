@@ -944,10 +944,6 @@ impl<P: Presentation> DynProtocol for ProtocolAdapter<P> {
         P::badges(self.display_ctx(), &Self::process_views(protocol_state))
     }
 
-    fn panels(&self, protocol_state: &dyn DynState) -> Vec<Panel> {
-        P::panels(&self.ctx, &Self::process_views(protocol_state))
-    }
-
     fn views(
         &self,
         protocol_state: &dyn DynState,

@@ -127,7 +127,6 @@ dyn_clone::clone_trait_object!(<P: Protocol> Narrator<P>);
 /// One of the texts that a [`Narrator`] writes.
 #[derive(Clone, Copy, Debug)]
 #[non_exhaustive]
-#[doc(hidden)]
 pub enum NarratorQuery<'a> {
     Episode(EpisodeId),
     Repetition(&'a [EpisodeId]),

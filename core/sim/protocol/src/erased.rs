@@ -428,17 +428,13 @@ pub trait DynProtocol: DynClone {
 
     /// The badges of processes in a frame.
     fn badges(&self, protocol_state: &dyn DynState) -> Vec<(NodeId, Vec<Badge>)>;
-    /// The lab's panels, as scripts read them.
-    fn panels(&self, protocol_state: &dyn DynState) -> Vec<Panel>;
-    /// The lab's views for the page, which may also show the records before `until`.
+    /// The lab's views, which may also show the records before `until`.
     fn views(
         &self,
         protocol_state: &dyn DynState,
-        _records: RecordsView<'_>,
-        _until: RecordId,
-    ) -> Vec<Panel> {
-        self.panels(protocol_state)
-    }
+        records: RecordsView<'_>,
+        until: RecordId,
+    ) -> Vec<Panel>;
     /// The lab's summary table of the records before `until`.
     fn sheet(&self, records: RecordsView<'_>, until: RecordId) -> Option<TextTable>;
     /// The one-click situations offered in this state.
@@ -473,7 +469,6 @@ pub trait DynProtocol: DynClone {
         RingDetails::default()
     }
 
-    #[doc(hidden)]
     fn state_machine(
         &self,
         _protocol_state: &dyn DynState,
@@ -483,12 +478,10 @@ pub trait DynProtocol: DynClone {
         None
     }
 
-    #[doc(hidden)]
     fn narration(&self, _note: NoteId) -> Option<&crate::Narration> {
         None
     }
 
-    #[doc(hidden)]
     fn closing_sentence(
         &self,
         _protocol_state: &dyn DynState,

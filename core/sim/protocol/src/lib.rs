@@ -22,7 +22,6 @@
 
 mod adapter;
 mod check;
-mod compat;
 mod diagram_hints;
 mod effects;
 pub mod episodes;
@@ -43,8 +42,6 @@ pub use check::{
     BrokenAssumption, Check, CheckContext, RuleCheck, RuleViolation, RuleViolations, StateCheck,
     TypedTrace, UncheckedRule, table_as,
 };
-#[doc(hidden)]
-pub use compat::Of;
 pub use diagram_hints::{DiagramHints, HintContext, SummaryHint, TrackHint, TrackOwner};
 pub use effects::{CrashNotice, Effect, EffectKind, Input, Out};
 pub use extensions::{CrashDetector, Debugger, Extensions};

@@ -48,7 +48,6 @@ pub struct Reading {
     /// Whether the value is only a lower bound, because what it measures has not ended.
     pub is_unfinished: bool,
     /// Set by [`Reading::rate`]: the number of events, and the time of the last one.
-    #[doc(hidden)]
     pub counted: Option<(u64, u64)>,
 }
 

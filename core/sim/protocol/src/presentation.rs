@@ -102,12 +102,12 @@ pub trait Presentation: Protocol {
 
     /// Explains an event's outcome by the protocol's rules, with a literature reference.
     fn rule_for_event(
-        ctx: &Context<Self>,
-        kind: RecordKind,
-        node: NodeId,
-        note: &Self::Note,
+        _ctx: &Context<Self>,
+        _kind: RecordKind,
+        _node: NodeId,
+        _note: &Self::Note,
     ) -> Option<(String, &'static str)> {
-        Self::why(ctx, kind, node, note)
+        None
     }
 
     /// The protocol's clock before and after the search's record, if its note alone does not have
@@ -119,17 +119,17 @@ pub trait Presentation: Protocol {
     /// Says in one sentence why something waits, or is rejected, elected or lost, at the search's
     /// record, and names the messages behind it. `None` for other records. The engine explains lost
     /// messages itself.
-    fn explain_event(past: &PastSearch<'_, Self>) -> Option<Explanation> {
-        Self::explain(past)
+    fn explain_event(_past: &PastSearch<'_, Self>) -> Option<Explanation> {
+        None
     }
 
     /// Answers a question that a panel or a view has offered in the same state.
     fn explain_panel_item(
-        past: &PastSearch<'_, Self>,
-        processes: &[ProcessView<'_, Self>],
-        question: Question,
+        _past: &PastSearch<'_, Self>,
+        _processes: &[ProcessView<'_, Self>],
+        _question: Question,
     ) -> Option<Explanation> {
-        Self::answer(past, processes, question)
+        None
     }
 
     /// The application message inside a message, as origin and sequence number. Used to measure
@@ -223,14 +223,14 @@ pub trait Presentation: Protocol {
         Vec::new()
     }
 
-    /// The lab's state as data for scripts. The page shows these too, unless the lab has
-    /// [`Presentation::views`].
+    /// The lab's views, if they need only the current state. Otherwise implement
+    /// [`Presentation::views`] instead.
     fn panels(_ctx: &Context<Self>, _processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         Vec::new()
     }
 
-    /// What the page and reports show. Unlike [`Presentation::panels`], views can include earlier
-    /// events, and may change between releases.
+    /// What the page and reports show. Unlike [`Presentation::panels`], this can read earlier
+    /// events.
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         Self::panels(prefix.ctx, processes)
     }
@@ -338,8 +338,8 @@ pub trait Presentation: Protocol {
     }
 
     /// Predicts how the settings behave on links with this rule.
-    fn timing_advice(ctx: &Context<Self>, link: LinkSettings) -> Option<TimingAdvice> {
-        Self::outlook(ctx, link)
+    fn timing_advice(_ctx: &Context<Self>, _link: LinkSettings) -> Option<TimingAdvice> {
+        None
     }
 
     /// Generates an argument of a random request from 64 uniform `bits`. `None` falls back to a
@@ -354,52 +354,14 @@ pub trait Presentation: Protocol {
     }
 
     /// The lab's rules, each with its check.
-    fn checks(ctx: &Context<Self>) -> Vec<RuleCheck<Self>> {
-        Self::guards(ctx)
-    }
-
-    // The released names of five hooks. Labs outside this repository implement them, so the hooks
-    // default to them.
-
-    #[doc(hidden)]
-    fn guards(_ctx: &Context<Self>) -> Vec<RuleCheck<Self>> {
+    fn checks(_ctx: &Context<Self>) -> Vec<RuleCheck<Self>> {
         Vec::new()
-    }
-
-    #[doc(hidden)]
-    fn why(
-        _ctx: &Context<Self>,
-        _kind: RecordKind,
-        _node: NodeId,
-        _note: &Self::Note,
-    ) -> Option<(String, &'static str)> {
-        None
-    }
-
-    #[doc(hidden)]
-    fn explain(_past: &PastSearch<'_, Self>) -> Option<Explanation> {
-        None
-    }
-
-    #[doc(hidden)]
-    fn answer(
-        _past: &PastSearch<'_, Self>,
-        _processes: &[ProcessView<'_, Self>],
-        _question: Question,
-    ) -> Option<Explanation> {
-        None
-    }
-
-    #[doc(hidden)]
-    fn outlook(_ctx: &Context<Self>, _link: LinkSettings) -> Option<TimingAdvice> {
-        None
     }
 }
 
 /// What a program's handler says about itself.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
-#[doc(hidden)]
 pub struct Narration {
     /// Empty if it has nothing to say, although other handlers do.
     pub sentences: Vec<String>,

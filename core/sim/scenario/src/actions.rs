@@ -163,7 +163,6 @@ pub(crate) fn read_name_among(
 }
 
 /// Reads the id of a message or a record.
-#[doc(hidden)]
 pub fn read_id(doc: &JsonValue<'_>) -> Result<u32, InputError> {
     Ok(doc.int(0, u64::from(u32::MAX - 1))? as u32)
 }

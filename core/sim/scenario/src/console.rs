@@ -11,7 +11,6 @@ pub use commands::{COMMANDS, CommandSpec};
 pub use complete::{Completion, complete};
 pub use sequence::parse_sequence;
 pub use write::write;
-#[doc(hidden)]
 pub use {
     crate::words::delimited_len, commands::Keyword, grammar::parse_words, sequence::expand_request,
     write::format_delay,

@@ -14,7 +14,6 @@ use lightcone_spec::{Fields, HttpKey, HttpRoute, HttpTarget, Param, ParamType, V
 use lightcone_trace::{Action, NodeId, RequestAction};
 
 /// Whether a word has the form of a method.
-#[doc(hidden)]
 pub fn is_method(word: &str) -> bool {
     word.len() > 2 && word.bytes().all(|b| b.is_ascii_uppercase())
 }

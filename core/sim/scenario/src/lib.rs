@@ -15,7 +15,6 @@
 
 mod actions;
 mod annotations;
-mod compat;
 pub mod console;
 pub mod http;
 mod labs;
@@ -25,7 +24,6 @@ mod setup;
 mod sharing;
 mod steps;
 mod suggest;
-#[doc(hidden)]
 pub mod words;
 
 pub use actions::{ParseContext, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, read_action, read_id};

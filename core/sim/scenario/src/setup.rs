@@ -13,7 +13,6 @@ pub const PROGRAM_KEY: &str = "program";
 /// The key of its tests' source text.
 pub const TESTS_KEY: &str = "tests";
 /// The JSON of a `setup.processes` that asks for the earlier guess of a program's processes.
-#[doc(hidden)]
 pub const ONE_PER_CLASS: &str = "\"one-per-class\"";
 
 /// Reads a `setup`. Also returns the lab whose tables describe it.

@@ -2,8 +2,8 @@
 //! spellings, and passes the words to the grammar in [`console`].
 
 use crate::cleanup::is_right_arrow;
-use crate::compat::Edition;
 use crate::messages::{MessageFate, MessageQuery};
+use crate::migrations::Edition;
 use crate::names::{check_arguments, is_doubtful};
 use crate::phrases::rephrase;
 use crate::vocabulary::{MESSAGE_VERBS, VERBS, Vocabulary, command_keywords, literal, usage};

@@ -8,7 +8,7 @@ mod shell;
 use crate::Result;
 use crate::cleanup::{plain, scale};
 use crate::command::Command;
-use crate::compat::Edition;
+use crate::migrations::Edition;
 use crate::parse::Statement;
 use crate::source::{body, classify_all};
 use crate::vocabulary::{Vocabulary, literal};

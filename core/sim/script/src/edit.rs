@@ -10,7 +10,7 @@ pub use commands::{
 pub use names::{rename_event, rename_process};
 pub use rows::with_rows_of;
 
-use crate::compat::unaffected_script;
+use crate::migrations::unaffected_script;
 use crate::parse::Script;
 use crate::print::{
     ActionWriter, changed_settings, header_lines, label_lines, print_with, sort_key,

@@ -10,9 +10,9 @@ pub(crate) use spelling::{choice_key, find_key, lab_named, labs_called};
 
 use crate::Result;
 use crate::cleanup::{self, without_tag, without_units};
-use crate::compat::Edition;
 use crate::curl::demo::Demo;
 use crate::detect::is_program_file;
+use crate::migrations::Edition;
 use crate::source::{Line, body, with_keyword};
 use crate::vocabulary::Vocabulary;
 use crate::words::{Dialect, Fragment, Word, cite, find_keyword, is_any, unknown};

@@ -15,7 +15,6 @@
 mod anchor;
 mod cleanup;
 mod command;
-mod compat;
 mod complete;
 mod correction;
 mod curl;
@@ -26,6 +25,7 @@ mod header;
 mod highlight;
 mod http;
 mod messages;
+mod migrations;
 mod names;
 mod notation;
 mod parse;
@@ -41,14 +41,14 @@ mod timing;
 mod vocabulary;
 mod words;
 
-pub use compat::{
-    compile_first_edition, compile_fourth_edition, compile_second_edition, compile_third_edition,
-};
 pub use complete::{common_commands, complete};
 pub use correction::{Correction, correct};
 pub use detect::{is_program_file, is_script, lab_id, lab_id_or_default, title};
 pub use highlight::{Token, TokenKind, highlight};
 pub use messages::{MessageFate, describe_message, describe_obstacle, message_command};
+pub use migrations::{
+    compile_first_edition, compile_fourth_edition, compile_second_edition, compile_third_edition,
+};
 pub use placement::Placement;
 pub use print::{action_command, leader_command, print};
 pub use reference::reference;

@@ -16,7 +16,7 @@ mod senders;
 pub(crate) use memo::Lookahead;
 
 use crate::command::{Effect, Verb};
-use crate::compat::Edition;
+use crate::migrations::Edition;
 use crate::parse::{Script, Statement};
 use crate::placement::{Outcome, Placement};
 use crate::words::{Fragment, Word};

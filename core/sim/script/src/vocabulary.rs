@@ -2,7 +2,7 @@
 
 use crate::cleanup::{fold, is_number};
 use crate::command::Verb;
-use crate::compat::Edition;
+use crate::migrations::Edition;
 use crate::source::HEADER_KEYWORDS;
 use crate::words::{Word, find_keyword, unknown};
 use crate::{MessageFate, Result};

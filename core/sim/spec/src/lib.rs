@@ -14,25 +14,22 @@
 )]
 
 mod builtin_scenario;
-mod compat;
 mod diagram;
 mod exercises;
 mod hold;
 mod http;
+pub mod migrations;
 mod network;
 mod params;
 mod plain_names;
 mod program;
 mod random_args;
-#[doc(hidden)]
 pub mod scenario_file;
 mod screen;
 mod spec;
 mod workload_preset;
 
 pub use builtin_scenario::BuiltinScenario;
-#[doc(hidden)]
-pub use compat::{Labels, Sort};
 pub use diagram::{ClockLabels, DiagramStyle, Phases};
 pub use exercises::{ExerciseKind, ExerciseSettings, LabExercise};
 pub use hold::HoldPeriod;
@@ -45,7 +42,6 @@ pub use program::{DisabledScenario, ExampleProgram, Program, ProgramError};
 pub use random_args::{RequestTarget, random_argument, to_form_text};
 pub use screen::{ScreenHints, Topic};
 pub use spec::{
-    Aggregation, Chapter, LabSpec, LabSummary, LegacyName, Operation, Rule, RuleKind, Sample,
-    Series, Switch, TimerSpec, specs_json,
+    Aggregation, LabSpec, LabSummary, Operation, Rule, RuleKind, Sample, Series, Switch, TimerSpec,
 };
 pub use workload_preset::{NodeSelection, WorkloadPreset, WorkloadSettings, WorkloadSpec};

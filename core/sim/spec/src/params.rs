@@ -82,19 +82,12 @@ pub struct Fields(
 );
 
 impl Fields {
-    #[doc(hidden)]
     pub fn has_poisson_arrivals(&self) -> bool {
         self.2
     }
 
-    #[doc(hidden)]
     pub fn set_poisson_arrivals(&mut self, is_poisson: bool) {
         self.2 = is_poisson;
-    }
-
-    /// Whether every field set in `other` is set to the same value here.
-    pub fn has_all_of(&self, other: &Fields) -> bool {
-        other.0.iter().all(|given| self.0.contains(given))
     }
 
     /// Takes the values of `params` from `object`, leaving its other keys.

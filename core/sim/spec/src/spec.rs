@@ -7,8 +7,9 @@ use super::exercises::ExerciseSettings;
 use super::http::HttpRoute;
 use super::params::Param;
 use super::workload_preset::WorkloadSettings;
+use crate::migrations::FormerName;
 use crate::{DiagramStyle, Program, ScreenHints};
-use lightcone_base::json::{JsonObject, list, millis_text, quote};
+use lightcone_base::json::{JsonObject, millis_text, quote};
 
 /// An operation that a user or a workload can request from a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -201,43 +202,6 @@ pub struct Sample {
     pub of: u64,
 }
 
-/// A named time in a built-in scenario, such as a part of a figure in a paper.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Chapter {
-    /// The scenario's id.
-    pub scenario: &'static str,
-    pub at_us: u64,
-    /// A label such as `(a)`.
-    pub name: &'static str,
-    /// One-sentence caption.
-    pub says: &'static str,
-}
-
-/// A name or text that a released version had in place of the current one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LegacyName {
-    /// Lab, current name and former name of a process's field.
-    Field(&'static str, &'static str, &'static str),
-    /// Lab (empty for all), current phrase and former phrase. A phrase with `{}` is a template for
-    /// a whole text.
-    Phrase(&'static str, &'static str, &'static str),
-    /// Scenario, name and former caption of a chapter.
-    Caption(&'static str, &'static str, &'static str),
-}
-
-impl LegacyName {
-    /// The former wording of an event's label or description in a lab.
-    pub fn reword(table: &[LegacyName], lab: &str, text: &str) -> String {
-        table.iter().fold(text.to_string(), |text, row| match row {
-            LegacyName::Phrase(id, current, legacy) if id.is_empty() || *id == lab => {
-                lightcone_base::format::rewrite_by_template(&text, current, legacy)
-                    .unwrap_or_else(|| text.replace(current, legacy))
-            }
-            _ => text,
-        })
-    }
-}
-
 /// The description of a lab.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LabSpec {
@@ -262,8 +226,6 @@ pub struct LabSpec {
     pub http: &'static [HttpRoute],
     /// Whether received but undelivered messages survive a crash. Used to compute hold-back time.
     pub buffers_on_disk: bool,
-    /// Chapters of the scenarios, in order. New labs use steps instead.
-    pub chapters: &'static [Chapter],
     /// A JSON object with the steps, by id, of scenarios that were made with
     /// [`BuiltinScenario::new`].
     pub steps: &'static str,
@@ -285,8 +247,8 @@ pub struct LabSpec {
     /// Names of the faults that the protocol tolerates, which a search uses by default. `None`
     /// means all.
     pub faults: Option<&'static [&'static str]>,
-    /// Former names that must keep working. Rows of other labs are ignored.
-    pub former: &'static [LegacyName],
+    /// The former names that stored files quote. Rows of other labs are ignored.
+    pub former: &'static [FormerName],
     /// The program that this describes, if the lab is not written in Rust.
     pub program: Option<Program>,
 }
@@ -323,7 +285,6 @@ impl LabSpec {
         own_clock: None,
         http: &[],
         buffers_on_disk: true,
-        chapters: &[],
         steps: "{}",
         diagram: DiagramStyle::PLAIN,
         screen: ScreenHints::NONE,
@@ -339,16 +300,6 @@ impl LabSpec {
         former: &[],
         program: None,
     };
-
-    /// The former name of a process's field, if it had another.
-    pub fn legacy_field_name(&self, name: &str) -> Option<&'static str> {
-        self.former.iter().find_map(|row| match *row {
-            LegacyName::Field(lab, current, legacy) if lab == self.id && current == name => {
-                Some(legacy)
-            }
-            _ => None,
-        })
-    }
 
     pub fn operation(&self, name: &str) -> Option<&'static Operation> {
         self.operations.iter().find(|o| o.name == name)
@@ -474,9 +425,4 @@ impl LabSpec {
         o.list("scenarios", scenarios);
         o.end()
     }
-}
-
-/// Several labs as one JSON list.
-pub fn specs_json<'a>(specs: impl IntoIterator<Item = &'a LabSpec>) -> String {
-    list(specs.into_iter().map(LabSpec::json))
 }

@@ -3,7 +3,6 @@
 //! For distinct events, a → b exactly when `V(b)[node(a)] ≥ V(a)[node(a)]` (Mattern 1989). So each
 //! query costs one comparison, and a light cone is one pass over the visible records.
 
-pub use crate::compat::reaches;
 use crate::{LAYER_LINK, MessageId, NONE, Record, RecordId, RecordKind, Trace};
 use lightcone_base::clock::Relation;
 

@@ -13,7 +13,6 @@ pub use caches::{
 };
 pub use chips::{Chip, ChipRow, ChipStyle};
 use lightcone_base::inline_string::InlineString;
-use lightcone_spec::LabSpec;
 pub use panel_data::{
     Badge, BadgeStatus, Ballot, CellStyle, GraphEdge, GraphNode, MatrixCell, MatrixRow, Pin,
     PinStyle, RingKey, RingMember, RingMove, RingPosition,
@@ -353,22 +352,4 @@ pub struct Frame {
     pub in_flight: Vec<InFlightFrame>,
     pub network: NetworkFrame,
     pub rules: Vec<RuleFrame>,
-}
-
-impl Frame {
-    /// Repeats each renamed field under its former name, for scripts that read it.
-    pub fn with_legacy_fields(mut self, spec: &LabSpec) -> Frame {
-        for process in &mut self.processes {
-            let legacy_field = |field: &Field| {
-                Some(Field::new(
-                    spec.legacy_field_name(&field.name)?,
-                    &field.value,
-                ))
-            };
-            let legacy_fields: Vec<Field> =
-                process.fields.iter().filter_map(legacy_field).collect();
-            process.fields.extend(legacy_fields);
-        }
-        self
-    }
 }

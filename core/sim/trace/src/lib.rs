@@ -17,7 +17,6 @@
 mod action;
 pub mod cards;
 pub mod causality;
-mod compat;
 pub mod debugger;
 mod detail;
 pub mod explanation;

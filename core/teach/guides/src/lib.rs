@@ -1,7 +1,6 @@
 //! Reads, checks and grades guides and assignments, for the page and the command line alike.
 //! `docs/guides.md` and `docs/assignments.md` describe the format. All input is untrusted.
 
-mod compat;
 mod dry_run;
 mod editions;
 pub mod glossary;

@@ -155,6 +155,20 @@ fn invalid_commands_and_queries_give_an_error() {
 }
 
 #[test]
+fn a_stored_guide_may_ask_for_a_field_by_its_former_name() {
+    let scenario = crate::common::builtin_scenario("queue", "intro");
+    let run = simulate_to_end(&Run::new(scenario));
+    let field = |name: &str| {
+        let query = format!("field b1 {name} after send last");
+        Query::parse(&query)
+            .expect(&query)
+            .answer(&run, &[])
+            .expect(&query)
+    };
+    assert_eq!(field("stands"), field("status"));
+}
+
+#[test]
 fn the_logical_axis_has_two_names() {
     assert_eq!(
         StepCommand::parse("axis logical"),

@@ -1,4 +1,4 @@
-//! The cards against the released panels, in random runs with faults.
+//! The cards against the view of the caches, in random runs with faults.
 
 use super::random_scenario_json;
 use crate::common::{parse_scenario, scaled_cases};

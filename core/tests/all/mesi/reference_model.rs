@@ -511,9 +511,15 @@ fn compare_bus_with_model(config: CoherenceConfig, table: &str, seed: u64) -> u6
         _ => None,
     });
     let (columns, rows) = counters.expect("a table of counters");
-    for ((_, cells), expected) in rows.iter().zip(&model.counters) {
-        for (name, cell) in columns.iter().zip(cells) {
-            let value = expected.get(name.as_str()).copied().unwrap_or(0);
+    let counters = lightcone_coherence::Counters::default().named_values_for(config.family);
+    assert_eq!(
+        (rows.len(), columns.len()),
+        (counters.len(), model.counters.len())
+    );
+    for ((heading, cells), (name, _)) in rows.iter().zip(counters) {
+        assert_eq!(heading, lightcone_coherence::Counters::heading(name));
+        for (cell, expected) in cells.iter().zip(&model.counters) {
+            let value = expected.get(name).copied().unwrap_or(0);
             assert_eq!(
                 cell.text,
                 value.to_string(),

@@ -95,7 +95,6 @@ fn the_ring_view_calls_a_crashed_owner_down_until_the_takeover() {
     let [before, after] = [350, 1200].map(|until_ms| run_with_crashes(&["b2"], 0.0, until_ms));
     assert_eq!(holders(before.views()), ["b2 down", "b3 member"]);
     assert_eq!(holders(after.views()), ["b3 member", "b1 member"]);
-    assert_eq!(holders(after.panels()), ["b2 down", "b3 member"]);
 }
 
 #[test]

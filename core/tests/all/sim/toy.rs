@@ -7,7 +7,7 @@ use lightcone_core::protocol::{
 use lightcone_core::spec::{LabSpec, Operation, Param, ParamType, TimerSpec, Values};
 use lightcone_core::trace::frame::Field;
 use lightcone_core::trace::{NodeId, RecordKind};
-use lightcone_protocol::Of;
+use lightcone_protocol::LabFor;
 
 /// Three processes that only carry out requests.
 #[derive(Clone, Copy, Debug)]
@@ -74,7 +74,7 @@ static SPEC: LabSpec = LabSpec {
     ..LabSpec::EMPTY
 };
 
-pub(crate) static LAB: Of<Toy> = Of::NEW;
+pub(crate) static LAB: LabFor<Toy> = LabFor::NEW;
 
 impl Protocol for Toy {
     type Setup = ();

@@ -5,7 +5,9 @@
 //! cursor's time), `e` (its position among the records), `b` (the built-in scenario that the run
 //! began as), `n` (the branch's name), `moment` and `live`.
 
-use super::player::moments::Moments;
+pub(super) mod migrations;
+
+use self::migrations::Moments;
 use super::player::playback::SPEEDS;
 use super::view::viewport::WINDOW_SPAN_MIN;
 use super::{SavedSession, Session, Viewer};

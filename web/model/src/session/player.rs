@@ -4,7 +4,6 @@ mod commentary;
 pub(super) mod cursor;
 pub(super) mod live;
 pub(super) mod live_speed;
-pub(super) mod moments;
 pub(super) mod playback;
 mod talk;
 pub(super) mod traffic;

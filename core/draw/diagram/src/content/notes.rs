@@ -166,7 +166,6 @@ impl Content<'_> {
                 let mut offending = self.offending_records().into_iter();
                 offending.any(|id| self.mark_of(id).is_some())
             }
-            LegendSymbol::Tear | LegendSymbol::Vote { .. } => false,
         });
         legend
     }

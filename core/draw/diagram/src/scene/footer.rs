@@ -9,13 +9,6 @@ pub enum LegendSymbol {
     Event(RecordKind),
     /// A faint arrow.
     Routine,
-    /// No diagram has this symbol. It remains for code outside this repository.
-    Tear,
-    /// No diagram has this symbol: votes are arrows. It remains for code outside this repository.
-    #[doc(hidden)]
-    Vote {
-        granted: bool,
-    },
     Violation,
     /// A dashed arrow.
     Notification,

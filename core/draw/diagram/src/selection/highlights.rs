@@ -38,9 +38,6 @@ pub struct Highlights {
     pub numbered: bool,
     /// The liveness rule that the run violates if it continues.
     pub eventual_violation: Option<&'static str>,
-    /// Figures skip nothing. This and `keeps_bands` remain for code outside this repository.
-    pub skips: Vec<(f64, f64)>,
-    pub keeps_bands: bool,
 }
 
 impl Highlights {

@@ -1,6 +1,7 @@
 //! Finds a scenario's steps in its run.
 
 use crate::DiagramIndex;
+use crate::tooltips::describe_event;
 use lightcone_base::format::{pluralize, shorten};
 use lightcone_base::sort::sort_by_key;
 use lightcone_engine::Run;
@@ -15,6 +16,12 @@ use std::ops::Range;
 pub struct KeyEvent {
     pub id: RecordId,
     pub step: Step,
+}
+
+/// A step at an event, with a sentence that describes it.
+pub fn step_at(run: &Run, id: RecordId) -> Step {
+    let sentence = format!("{}.", describe_event(run, id).trim_end_matches('.'));
+    KeyEvent::automatic(id, &sentence).to_stored(run)
 }
 
 impl KeyEvent {
@@ -101,7 +108,7 @@ pub struct ResolvedSteps {
     pub problems: Vec<String>,
 }
 
-/// The steps before the user's replacements, with what the released [`ResolvedSteps`] cannot record.
+/// The steps before the user's replacements, and which of them a script has rewritten.
 #[non_exhaustive]
 pub struct ScriptedSteps {
     pub steps: ResolvedSteps,

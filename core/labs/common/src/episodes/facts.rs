@@ -33,10 +33,6 @@ impl NodeSet {
         NodeSet(self.0 & !other.0)
     }
 
-    pub fn shared_with(self, other: NodeSet) -> NodeSet {
-        NodeSet(self.0 & other.0)
-    }
-
     pub fn len(self) -> usize {
         self.0.count_ones() as usize
     }

@@ -13,7 +13,6 @@ use lightcone_trace::{
     RecordKind, RequestAction, Trace, drop_reason,
 };
 use std::collections::{BTreeMap, BTreeSet};
-use std::ops::RangeInclusive;
 
 /// Acknowledgements grow with the square of a group's size. In a larger group, a control message
 /// joins an episode, and so the overview, only if it is lost or decides a delivery.
@@ -37,8 +36,6 @@ pub(super) struct ProcessState {
     lacking: usize,
     /// Those of them that a partition or a blocked link has stopped.
     blocked: BTreeSet<ItemIndex>,
-    /// A pause that has not ended lasts until `u64::MAX`.
-    pauses_us: Vec<RangeInclusive<u64>>,
     /// Its latest restart or resumption, with the time.
     recovery: Option<(EpisodeId, u64)>,
     /// The sender and the time of the latest message that came late.
@@ -135,15 +132,6 @@ impl ItemTracker {
         let mut facts: Vec<Fact> = self.facts_backwards(episode).collect();
         facts.reverse();
         facts
-    }
-
-    /// Whether a message's receiver is paused when it is due.
-    pub fn meets_pause(&self, trace: &Trace, id: MessageId) -> bool {
-        let message = trace.message(id);
-        let due_us = self.rescheduled_us.get(&id).unwrap_or(&message.due_us);
-        let pauses = &self.processes[usize::from(message.to)].pauses_us;
-        let next = pauses.partition_point(|pause| pause.end() < due_us);
-        pauses.get(next).is_some_and(|pause| pause.contains(due_us))
     }
 
     /// The restart or resumption of a record's process, if it is at the same instant.
@@ -279,9 +267,6 @@ impl ItemTracker {
                 self.observe_frame(trace, id, record, log)
             }
             RecordKind::Local => log.feature(id),
-            RecordKind::Pause => self.processes[usize::from(record.node)]
-                .pauses_us
-                .push(record.at_us..=u64::MAX),
             RecordKind::Crash | RecordKind::Restart | RecordKind::Resume | RecordKind::Heal => {
                 let Some(action) = log.owner(id) else { return };
                 let lagging = self.group.iter().filter(|&node| {
@@ -300,9 +285,6 @@ impl ItemTracker {
                 let Some(process) = self.processes.get_mut(usize::from(record.node)) else {
                     return;
                 };
-                if let Some(pause) = process.pauses_us.last_mut() {
-                    *pause = *pause.start()..=record.at_us.min(*pause.end());
-                }
                 process.recovery =
                     (record.kind != RecordKind::Crash).then_some((action, record.at_us));
             }
@@ -476,11 +458,6 @@ impl ItemTracker {
         let item = self.create(Some(item_id), self.group, id, record, log);
         self.mark_received(item, record.node);
         item
-    }
-
-    /// Tells an item's arrival at a process as late, although nothing waits for it.
-    pub fn mark_overtaken(&mut self, item: ItemIndex, node: NodeId) {
-        self.items[item as usize].awaited_by.insert(node);
     }
 
     /// The receivers of a `send` record.

@@ -177,35 +177,9 @@ pub(crate) fn views(
         caches_panel(ctx, processes),
         state_diagram::panel(prefix, processes),
         states_panel(ctx, processes),
-        transposed(counters_panel(ctx, processes)),
+        counters_panel(ctx, processes),
         access_table::panel(prefix),
     ]
-}
-
-/// A column for each counter would be too wide for a pane.
-fn transposed(panel: Panel) -> Panel {
-    let Panel::Table {
-        title,
-        says,
-        columns,
-        rows,
-    } = panel
-    else {
-        return panel;
-    };
-    let row = |(i, heading): (usize, String)| {
-        (
-            heading,
-            rows.iter().map(|(_, cells)| cells[i].clone()).collect(),
-        )
-    };
-    let transposed_rows = columns.into_iter().enumerate().map(row).collect();
-    Panel::Table {
-        title,
-        says,
-        columns: rows.iter().map(|(name, _)| name.clone()).collect(),
-        rows: transposed_rows,
-    }
 }
 
 pub(crate) fn caches_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
@@ -491,25 +465,29 @@ fn state_cell(ctx: &Ctx, cache: NodeId, process: &ProcessView<'_, Mesi>, line: &
     }
 }
 
-pub(crate) fn counters_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
-    let row = |(i, process): (usize, &ProcessView<'_, Mesi>)| {
-        let counters = &process.durable.cache_stats.counters;
-        let values = counters.named_values_for(ctx.setup.protocol());
-        let cells = values.iter().map(|(_, n)| Cell::plain(n.to_string()));
-        (ctx.names[i].clone(), cells.collect())
-    };
+/// A row for each counter, because a column for each would be too wide for a pane.
+fn counters_panel(ctx: &Ctx, processes: &[ProcessView<'_, Mesi>]) -> Panel {
+    let protocol = ctx.setup.protocol();
+    let caches = &processes[..ctx.setup.caches];
+    let mut rows: Vec<(String, Vec<Cell>)> = Counters::default()
+        .named_values_for(protocol)
+        .iter()
+        .map(|(name, _)| (Counters::heading(name).into(), Vec::new()))
+        .collect();
+    for cache in caches {
+        let values = cache
+            .durable
+            .cache_stats
+            .counters
+            .named_values_for(protocol);
+        for ((_, cells), (_, value)) in rows.iter_mut().zip(values) {
+            cells.push(Cell::plain(value.to_string()));
+        }
+    }
     Panel::Table {
         title: "Counters".into(),
         says: "What each cache has done so far.".into(),
-        columns: Counters::default()
-            .named_values_for(ctx.setup.protocol())
-            .iter()
-            .map(|(name, _)| Counters::heading(name).into())
-            .collect(),
-        rows: processes[..ctx.setup.caches]
-            .iter()
-            .enumerate()
-            .map(row)
-            .collect(),
+        columns: ctx.names[..caches.len()].to_vec(),
+        rows,
     }
 }

@@ -99,11 +99,11 @@ mod tests {
     fn counter_cells(run: &lightcone_engine::Run) -> Vec<String> {
         let panels = run.panels();
         let counters = panels.iter().find(|p| p.title() == "Counters");
-        let Some(lightcone_trace::frame::Panel::Table { rows, .. }) = counters else {
+        let Some(lightcone_trace::frame::Panel::Table { columns, rows, .. }) = counters else {
             panic!("there is a table of counters")
         };
-        rows.iter()
-            .flat_map(|(_, cells)| cells.iter().map(|c| c.text.clone()))
+        (0..columns.len())
+            .flat_map(|cache| rows.iter().map(move |(_, cells)| cells[cache].text.clone()))
             .collect()
     }
 

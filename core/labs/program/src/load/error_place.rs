@@ -1,4 +1,4 @@
-//! Finds what an error in a scenario's JSON is about. The released [`InputError`] has only a path and
+//! Finds what an error in a scenario's JSON is about. An [`InputError`] has only a path and
 //! a sentence, so this looks at the value that the path leads to.
 
 use super::resize::resized;

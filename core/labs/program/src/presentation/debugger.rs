@@ -32,7 +32,7 @@ pub(crate) fn handler_findings(
     ctx: &Context<Python>,
     process: &ProcessView<'_, Python>,
 ) -> Vec<String> {
-    /// The part of the answer for which the released [`HandlerTrace`] has no field.
+    /// The part of the answer for which [`HandlerTrace`] has no field.
     #[derive(Default, serde::Deserialize)]
     struct Answer {
         findings: Vec<String>,

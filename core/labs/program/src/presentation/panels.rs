@@ -28,19 +28,6 @@ pub(crate) fn fields(ctx: &Context<Python>, process: &ProcessView<'_, Python>) -
         .collect()
 }
 
-/// The released form, in which values are as Python writes them.
-pub(crate) fn panels(ctx: &Context<Python>, processes: &[ProcessView<'_, Python>]) -> Vec<Panel> {
-    vec![variables_table(
-        ctx,
-        variable_rows(
-            processes
-                .iter()
-                .map(|process| fields(ctx, process))
-                .collect(),
-        ),
-    )]
-}
-
 pub(crate) fn views(
     prefix: &TracePrefix<'_, Python>,
     processes: &[ProcessView<'_, Python>],

@@ -167,14 +167,18 @@ fn the_panel_shows_both_majorities_until_the_entry_is_overwritten() {
     let mut run = run_without_violations(builtin_scenario("joint-partition"));
     let mut row = |at_us| {
         run.seek_time(at_us, u32::MAX);
-        let Some(Panel::Table { rows, .. }) = run.panels().pop() else {
+        let view = run
+            .views()
+            .into_iter()
+            .find(|view| view.title() == "Configurations");
+        let Some(Panel::Table { columns, rows, .. }) = view else {
             panic!("a table")
         };
-        rows[2]
-            .1
-            .iter()
-            .map(|cell| cell.text.clone())
-            .collect::<Vec<_>>()
+        // The view leaves out empty columns.
+        ["Entry", "Old voters", "Voters", "Learners"].map(|heading| {
+            let column = columns.iter().position(|column| column == heading);
+            column.map_or(String::new(), |column| rows[2].1[column].text.clone())
+        })
     };
     assert_eq!(
         row(250_000),

@@ -142,7 +142,6 @@ impl ScenarioBuilder {
 
     /// Like [`ScenarioBuilder::played_out_us`]. With `records_max`, it waits until all work is done
     /// or the run has that many records.
-    #[doc(hidden)]
     pub fn play_out(
         &mut self,
         from_us: u64,

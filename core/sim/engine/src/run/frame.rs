@@ -75,12 +75,9 @@ impl Run {
         }
     }
 
-    /// The lab's panels at the cursor, including the last rows of its table. Scripts rely on their
-    /// released form; the page shows [`views`](Run::views) instead. Not cached.
+    /// The [`views`](Run::views) for programs, with ids in place of the user's names.
     pub fn panels(&self) -> Vec<Panel> {
-        let mut panels = self.store.machine.panels(&*self.cursor().protocol_state);
-        panels.extend(self.with_ids().summary_table().map(last_rows_panel));
-        panels
+        self.with_ids().views()
     }
 
     /// What the page and reports show of the lab at the cursor. The form may change between

@@ -153,7 +153,6 @@ impl Sentence {
 }
 
 /// Like [`write_placed`]. Each clause comes with whether it may be [brief](Clause::briefly).
-#[doc(hidden)]
 pub fn write_sentences(clauses: &[(&Clause, bool)]) -> Vec<Sentence> {
     let place = |&(clause, is_brief)| PlacedClause::new(clause, is_brief);
     write_placed(&Vec::from_iter(clauses.iter().map(place)))

@@ -171,7 +171,6 @@ pub fn tells_lamport_clocks(log: &EpisodeLog) -> bool {
 }
 
 impl EpisodeLog {
-    #[doc(hidden)]
     pub fn new(processes: usize) -> EpisodeLog {
         EpisodeLog {
             faults: FaultState::new(processes),

@@ -2,9 +2,9 @@
 
 use super::{Call, command_of, is_in_background, read_calls};
 use crate::Result;
-use crate::compat::Edition;
 use crate::header::Header;
 use crate::http::{client_name, find_route};
+use crate::migrations::Edition;
 use crate::source::{Line, body};
 use crate::words::cite;
 use lightcone_base::json::quote;

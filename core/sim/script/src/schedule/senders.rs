@@ -3,8 +3,8 @@
 use super::Scheduler;
 use crate::Result;
 use crate::command::{Effect, Verb};
-use crate::compat::Edition;
 use crate::http::{body_text, named_client, route_of};
+use crate::migrations::Edition;
 use crate::parse::Statement;
 use crate::placement::{Outcome, Placement};
 use crate::words::{cite, join};

@@ -4,6 +4,7 @@ use lightcone_base::clock::{self, Relation};
 use lightcone_base::json::{InputError, JsonValue};
 use lightcone_engine::Run;
 use lightcone_engine::event_ref::{EventRef, Token, format_token, tokenize};
+use lightcone_spec::migrations::former_field_name;
 use lightcone_trace::RecordId;
 use lightcone_trace::causality::relation;
 use std::collections::BTreeSet;
@@ -288,7 +289,7 @@ fn process_field_after(
     let found = process
         .fields
         .iter()
-        .find(|f| f.name == name || spec.legacy_field_name(&f.name) == Some(name));
+        .find(|f| f.name == name || former_field_name(spec.former, spec.id, &f.name) == Some(name));
     found
         .map(|f| f.value.clone())
         .ok_or_else(|| format!("{node} has no field {name}; expected one of {}", names()))

@@ -103,7 +103,7 @@ fn random_faults_break_no_rule_and_no_mix_of_switches_panics() {
             &setup,
             seed,
         ));
-        let _ = (run.panels(), run.views());
+        let _ = run.views();
     }
 }
 

@@ -299,9 +299,7 @@ impl Session {
             // The user is about to type another text.
             StepEdit::SetText(_, text) if text.trim().is_empty() => return Ok(()),
             _ => {
-                let at_selection = self
-                    .event_for_new_step()
-                    .map(|id| step_at(self.run(), &self.document.index, id).step);
+                let at_selection = self.event_for_new_step().map(|id| step_at(self.run(), id));
                 self.view
                     .story
                     .edited(self.run(), edit.clone(), at_selection)?

@@ -171,3 +171,25 @@ fn a_link_may_name_a_message_without_quotes() {
         Some("m1")
     );
 }
+
+#[test]
+fn key_moments_include_the_subject_of_the_scenario() {
+    for (lab, scenario, expected) in [
+        ("zk-lock", "sleeper", "file: rejected: write 1 by c1"),
+        ("zk-lock", "holder-crash", "expired"),
+        ("raft-lock", "deadlock-two", "deadlock"),
+        ("queue", "consumer-crash", "visibility timeout expired"),
+        ("queue", "poison", "dead letter"),
+    ] {
+        let builtin = labs::find(lab)
+            .and_then(|lab| lab.spec().scenario(scenario))
+            .expect("a scenario");
+        let mut s = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("a scenario"));
+        s.viewer().find_moments();
+        let moments = s.moments().key_moments();
+        assert!(
+            moments.iter().any(|moment| moment.words.contains(expected)),
+            "{lab}/{scenario}: {moments:#?}"
+        );
+    }
+}

@@ -51,30 +51,34 @@ pub(crate) fn serving_brokers(
     ctx.setup.brokers.all().filter(serves).collect()
 }
 
-/// The ring for the page, which calls the first broker of a walk the owner, and keeps showing what
+/// The ring, which calls the first broker of a walk the owner, and keeps showing what
 /// has moved.
 ///
 /// A crashed broker is passed over once another one serves its queue.
 pub(super) fn view(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
-    let mut panel = panel(ctx, processes);
-    let Panel::Ring {
-        keys, moves, says, ..
-    } = &mut panel
-    else {
-        return panel;
-    };
     let table = newest_membership(ctx, processes);
-    let ring = Rings::from_table(ctx, table).current;
+    let rings = Rings::from_table(ctx, table);
     let drawn = drawn_brokers(ctx, table);
-    for (key, queue) in keys.iter_mut().zip(queue_names(ctx, processes)) {
-        let points = available_points(ctx, processes, &ring, &queue);
-        key.walk = walk(ctx, &drawn, points.take(walk_length_max(ctx)));
-    }
-    *moves = moving_arcs(&compared_rings(ctx, table), &drawn);
+    let shares = map_of(rings.current.shares_ppm());
+    let member = |broker: &NodeId| ring_member(ctx, processes, table, &rings, &shares, *broker);
+    let key = |queue: &Rc<str>| queue_marker(ctx, processes, &rings.current, &drawn, queue);
+
+    let moves = moving_arcs(&compared_rings(ctx, table), &drawn);
+    let mut says = describe_ring(ctx, processes, &rings);
     if !moves.is_empty() {
-        *says += " Thick arcs change owner.";
+        says += " Thick arcs change owner.";
     }
-    panel
+    Panel::Ring {
+        title: "Ring".into(),
+        says,
+        members: drawn.iter().map(member).collect(),
+        keys: queue_names(ctx, processes)
+            .iter()
+            .take(QUEUES_MAX)
+            .map(key)
+            .collect(),
+        moves,
+    }
 }
 
 /// How many points the brokers look at to find a queue's owner and replicas.
@@ -206,26 +210,6 @@ fn drawn_brokers(ctx: &Ctx, table: &MembershipTable) -> Vec<NodeId> {
         .collect()
 }
 
-pub(crate) fn panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
-    let table = newest_membership(ctx, processes);
-    let rings = Rings::from_table(ctx, table);
-    let drawn = drawn_brokers(ctx, table);
-    let shares = map_of(rings.current.shares_ppm());
-    let member = |broker: &NodeId| ring_member(ctx, processes, table, &rings, &shares, *broker);
-    let key = |queue: &Rc<str>| queue_marker(ctx, processes, &rings.current, &drawn, queue);
-    Panel::Ring {
-        title: "Ring".into(),
-        says: describe_ring(ctx, processes, &rings),
-        members: drawn.iter().map(member).collect(),
-        keys: queue_names(ctx, processes)
-            .iter()
-            .take(QUEUES_MAX)
-            .map(key)
-            .collect(),
-        moves: moving_arcs(&rings, &drawn),
-    }
-}
-
 fn ring_member(
     ctx: &Ctx,
     processes: &[ProcessView<'_, Queue>],
@@ -342,12 +326,12 @@ fn queue_marker(
     queue: &Rc<str>,
 ) -> RingKey {
     let position = ring.position(queue);
-    let walk = walk(ctx, drawn, ring.points_from(position));
+    let points = available_points(ctx, processes, ring, queue);
+    let walk = walk(ctx, drawn, points.take(walk_length_max(ctx)));
     let servers = serving_brokers(ctx, processes, queue);
-    let first = walk.first().map(|(member, _)| drawn[usize::from(*member)]);
     let mark = match servers.as_slice() {
         [] => Highlight::Missing,
-        [one] if Some(*one) == first => Highlight::Plain,
+        [one] if Some(*one) == ring.owner(position) => Highlight::Plain,
         _ => Highlight::Held,
     };
     let live = live_message_count(processes, queue);
@@ -405,21 +389,8 @@ fn moving_arcs(rings: &Rings, drawn: &[NodeId]) -> Vec<RingMove> {
         .collect()
 }
 
-/// The released panel, with the shares after changes only while a change is pending.
-pub(super) fn brokers_view(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
-    const NEXT_SHARE: usize = 2;
-    let mut panel = brokers_panel(ctx, processes);
-    if let Panel::Table { rows, .. } = &mut panel {
-        let cells = rows.iter_mut().map(|(_, cells)| &mut cells[NEXT_SHARE]);
-        for unchanged in cells.filter(|cell| cell.mark == Highlight::Plain) {
-            unchanged.text.clear();
-        }
-    }
-    without_empty_columns(panel)
-}
-
 /// A table of each broker's status and share of the ring.
-pub(crate) fn brokers_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
+pub(super) fn brokers_view(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
     let table = newest_membership(ctx, processes);
     let rings = Rings::from_table(ctx, table);
     let shares_by_broker = |ring: &Ring| map_of(ring.shares_ppm());
@@ -427,7 +398,7 @@ pub(crate) fn brokers_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> 
     let next = shares_by_broker(&rings.next);
     let queues = queue_names(ctx, processes);
     let row = |b| broker_row(ctx, processes, table.status(b), [&now, &next], &queues, b);
-    table_panel(
+    let panel = table_panel(
         "Brokers",
         &format!(
             "Each broker's share of the ring, now and once pending joins and departures are \
@@ -442,7 +413,8 @@ pub(crate) fn brokers_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> 
             "Live copies",
         ],
         ctx.setup.brokers.all().map(row),
-    )
+    );
+    without_empty_columns(panel)
 }
 
 fn broker_row(
@@ -462,10 +434,11 @@ fn broker_row(
     };
     let share_now = share(now);
     let share_next = share(next);
-    let next_share_cell = Cell::marked(
-        share_next.clone(),
-        mark_if(share_next != share_now, Highlight::Ahead),
-    );
+    let next_share_cell = if share_next == share_now {
+        Cell::plain("")
+    } else {
+        Cell::marked(share_next, Highlight::Ahead)
+    };
     let served_count = queues
         .iter()
         .filter(|queue| serving_brokers(ctx, processes, queue).contains(&b))

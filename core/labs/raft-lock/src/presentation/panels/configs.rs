@@ -8,13 +8,8 @@ use lightcone_trace::NodeId;
 use lightcone_trace::explanation::Topic;
 use lightcone_trace::frame::{Cell, Highlight, Panel};
 
-/// The released panel, for a narrow pane.
-pub(super) fn view(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Option<Panel> {
-    panel(ctx, servers).map(without_empty_columns)
-}
-
 /// `None` if the run neither sets nor changes its voters.
-pub(crate) fn panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Option<Panel> {
+pub(super) fn view(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Option<Panel> {
     let has_changed = |process: &ProcessView<'_, RaftLock>| process.durable.log.config_index() > 0;
     if !ctx.setup.explicit_voters && !servers.iter().any(has_changed) {
         return None;
@@ -31,13 +26,14 @@ pub(crate) fn panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Option<
             row_cells(ctx, me, process, latest_committed),
         )
     };
-    Some(table_panel(
+    let table = table_panel(
         "Configurations",
         "Each server uses the latest configuration in its log (marked “c”), even if it is \
                pending (not yet known to be committed). Joint consensus needs both majorities.",
         &["Entry", "Old voters", "Voters", "Learners"],
         (0..).zip(servers).map(row),
-    ))
+    );
+    Some(without_empty_columns(table))
 }
 
 /// `latest_committed` is the index of the latest configuration that a running server has committed.

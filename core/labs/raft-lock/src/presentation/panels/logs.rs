@@ -6,7 +6,7 @@ use crate::protocol::{Command, Ctx, Index, Log, RaftLock, Role, Server, Term, as
 use lightcone_protocol::ProcessView;
 use lightcone_trace::NodeId;
 use lightcone_trace::explanation::Topic;
-use lightcone_trace::frame::{Band, CellStyle, MatrixCell, MatrixRow, Panel, Pin, PinStyle};
+use lightcone_trace::frame::{CellStyle, MatrixCell, MatrixRow, Panel, Pin, PinStyle};
 use lightcone_trace::hints::Hue;
 
 /// Only this many of the latest entries are shown.
@@ -53,35 +53,8 @@ fn term_tone(term: Term) -> u8 {
     ((term + TONES - 1) % TONES) as u8
 }
 
-/// The released panel in the diagram's words. Its drawing has a legend for the pins.
+/// The servers' logs. Their drawing has a legend for the pins.
 pub(super) fn view(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
-    let mut panel = panel(ctx, servers);
-    if let Panel::Matrix { says, rows, .. } = &mut panel {
-        *says =
-            "Each box is an entry and shows its term. A solid box is known to be committed.".into();
-        for (node, (row, server)) in (0..).zip(rows.iter_mut().zip(servers)) {
-            if let Some(Band {
-                word,
-                number: Some(term),
-                ..
-            }) = band(ctx, node, server)
-            {
-                let is_pre_candidate =
-                    as_server(server).is_some_and(|server| server.role == Role::PreCandidate);
-                let (word, tone) = if is_pre_candidate {
-                    ("pre-candidate", Some(PURPLE_TONE))
-                } else {
-                    (word, row.tone)
-                };
-                row.says = format!("{word}, term {term}");
-                row.tone = tone;
-            }
-        }
-    }
-    panel
-}
-
-pub(crate) fn panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
     let logs: Vec<&Log> = servers
         .iter()
         .map(|process| as_server(process).map_or(&process.durable.log, |s| &s.log))
@@ -95,14 +68,30 @@ pub(crate) fn panel(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
     let row = |(i, process): (usize, _)| server_row(ctx, i, process, logs[i], leader, range);
     Panel::Matrix {
         title: "Logs".into(),
-        says: "Each box shows an entry's term. Filled: known to be committed; outlined: not yet; \
-               struck out: conflicts with the leader. Line: commitIndex; wedges: matchIndex, \
-               nextIndex."
+        says: "Each box is an entry and shows its term. A solid box is known to be committed."
             .into(),
         columns: (range.first..=range.last)
             .map(|index| index.to_string())
             .collect(),
         rows: servers.iter().enumerate().map(row).collect(),
+    }
+}
+
+/// A server's role and term in the diagram's words, and the colour of its row.
+fn describe_role(
+    ctx: &Ctx,
+    me: NodeId,
+    process: &ProcessView<'_, RaftLock>,
+) -> (String, Option<u8>) {
+    let Some((server, band)) = as_server(process).zip(band(ctx, me, process)) else {
+        return ("down".into(), None);
+    };
+    match band.number {
+        Some(term) if server.role == Role::PreCandidate => {
+            (format!("pre-candidate, term {term}"), Some(PURPLE_TONE))
+        }
+        Some(term) => (format!("{}, term {term}", band.word), Some(band.tone)),
+        None => (band.text(), Some(band.tone)),
     }
 }
 
@@ -116,14 +105,14 @@ fn server_row(
 ) -> MatrixRow {
     let me = i as NodeId;
     let server = as_server(process);
-    let role_band = server.and_then(|_| band(ctx, me, process));
+    let (says, tone) = describe_role(ctx, me, process);
     let has_campaigned = server.is_some_and(|s| matches!(s.role, Role::Leader | Role::Candidate));
     // The leader replicates only to members, so its indices for other servers mean nothing.
     let own_leader = leader.filter(|leader| leader.config(ctx).is_member(me));
     MatrixRow {
         head: ctx.names[i].clone(),
-        says: role_band.map_or_else(|| "down".into(), |band| band.text_with_counter_name("term")),
-        tone: role_band.map(|band| band.tone),
+        says,
+        tone,
         why: has_campaigned.then(|| Topic::Elected.about(me, 0)),
         cells: row_cells(ctx, server, log, leader, range),
         pins: row_pins(i, server, own_leader, range),

@@ -1,29 +1,11 @@
-//! What released versions called things that have since been reworded. Scripts, links and guides
-//! still use these forms.
+//! The former wording of labels and fields, which stored guides, steps and links quote.
 
-use lightcone_spec::LegacyName::{self, Caption, Field, Phrase};
-use lightcone_trace::frame::Panel;
+pub mod moments;
 
-/// Gives the columns of a table, or the lists of a panel, the headings under which scripts look
-/// them up.
-pub fn with_former_headings(mut panel: Panel, former: &[&str]) -> Panel {
-    let headings: Vec<&mut String> = match &mut panel {
-        Panel::Table { columns, .. } => columns.iter_mut().collect(),
-        Panel::Lists { lists, .. } => lists.iter_mut().map(|(heading, _)| heading).collect(),
-        _ => Vec::new(),
-    };
-    debug_assert!(
-        headings.is_empty() || headings.len() == former.len(),
-        "the released panel has other columns"
-    );
-    for (heading, former) in headings.into_iter().zip(former) {
-        *heading = (*former).into();
-    }
-    panel
-}
+use lightcone_spec::migrations::FormerName::{self, Field, Phrase};
 
 /// The former names of all labs. Phrases are applied in this order.
-pub const FORMER_NAMES: &[LegacyName] = &[
+pub const FORMER_NAMES: &[FormerName] = &[
     Field("queue", "status", "stands"),
     Field("queue", "broker", "asks"),
     Field("queue", "activity", "does"),
@@ -131,38 +113,4 @@ pub const FORMER_NAMES: &[LegacyName] = &[
     Phrase("zk-lock", "{}elected", "{}is to lead"),
     Phrase("zk-lock", "{}rejected: {} by {}", "{}rejected: {} of {}"),
     Phrase("zk-lock", "{}accepted: {} by {}", "{}accepted: {} of {}"),
-    Caption(
-        "figure-8",
-        "(a)",
-        "S1 leads in term 1, and its entry is on S1 and S2 alone: two of five.",
-    ),
-    Caption(
-        "figure-8",
-        "(b)",
-        "S1 is down. S5 has won term 2 with the votes of S3 and S4, and has an entry of its own \
-         at the same index.",
-    ),
-    Caption(
-        "figure-8",
-        "(c)",
-        "S5 is down. S1 leads again, in term 3, and brings its entry of term 1 to S3: now it is \
-         on a majority, and still not committed.",
-    ),
-    Caption(
-        "figure-8",
-        "(d)",
-        "S1 is down. S5 wins term 4, since its entry of term 2 is newer than theirs, and \
-         overwrites the entry that was on a majority.",
-    ),
-    Caption(
-        "figure-8-e",
-        "(c)",
-        "S1 leads in term 3 and brings its entry of term 1 to a majority, and one of term 3 to S2.",
-    ),
-    Caption(
-        "figure-8-e",
-        "(e)",
-        "The entry of its own term is on a majority too. That commits both, and S5 cannot win any \
-         more: its last term is older.",
-    ),
 ];

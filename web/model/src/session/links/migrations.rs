@@ -1,10 +1,12 @@
 //! The moments that a link can name: a scenario's chapters, or else events such as a crash or a new
 //! leader. Finding them takes a pass over the trace, so only such a link asks for them.
 
-use lightcone_diagram::{DiagramIndex, KeyMoment};
+mod key_moments;
+
+use key_moments::KeyMoment;
+use lightcone_diagram::DiagramIndex;
 use lightcone_engine::Run;
-use lightcone_lab_common::legacy_moment_names;
-use lightcone_spec::Chapter;
+use lightcone_lab_common::migrations::moments::{self, Chapter};
 
 /// Characters of a link's value quoted in an error.
 const QUOTED_CHARS_MAX: usize = 40;
@@ -26,24 +28,8 @@ pub(in crate::session) struct Moments<'a> {
 impl Moments<'_> {
     /// The built-in scenario's scripted chapters, if any.
     pub(crate) fn scripted_chapters(&self) -> Vec<&'static Chapter> {
-        let spec = self.run.scenario().lab.spec();
-        let Some(builtin) = spec
-            .scenarios
-            .iter()
-            .find(|b| Some(b.id) == self.builtin_id)
-        else {
-            return Vec::new();
-        };
-
-        let own = spec
-            .chapters
-            .iter()
-            .filter(|chapter| chapter.scenario == builtin.id);
-        own.chain(legacy_moment_names::legacy_chapters(
-            spec.id,
-            Some(builtin.id),
-        ))
-        .collect()
+        let lab = self.run.scenario().lab.spec().id;
+        moments::chapters(lab, self.builtin_id).collect()
     }
 
     /// The key moments known so far, in time order.
@@ -52,7 +38,7 @@ impl Moments<'_> {
         if !scripted.is_empty() {
             return scripted.into_iter().map(chapter_moment).collect();
         }
-        self.index.moments(self.run)
+        self.notable_moments()
     }
 
     /// Finds a moment by its 1-based number or by part of its label.
@@ -64,8 +50,8 @@ impl Moments<'_> {
         let needle = normalise(query);
         let matches = |text: &str| !needle.is_empty() && normalise(text).contains(&needle);
         // The former wording comes first, so that an existing link still opens the same moment.
-        let matches_legacy_name = |m: &&KeyMoment| {
-            matches(&legacy_moment_names::legacy_text(
+        let matches_former_text = |m: &&KeyMoment| {
+            matches(&moments::former_text(
                 self.run.scenario().lab.spec().id,
                 self.builtin_id,
                 &m.words,
@@ -74,12 +60,12 @@ impl Moments<'_> {
         let by_label = || {
             let listed = all
                 .iter()
-                .find(matches_legacy_name)
+                .find(matches_former_text)
                 .or_else(|| all.iter().find(|m| matches(&m.words)));
             listed.cloned().or_else(|| {
                 // Rewording can lengthen a label so much that its last event is left out.
-                let unabridged = self.index.unabridged_moments(self.run);
-                unabridged.iter().find(matches_legacy_name).cloned()
+                let unabridged = self.unabridged_moments();
+                unabridged.iter().find(matches_former_text).cloned()
             })
         };
         let Some(found) = number.map_or_else(by_label, |n| all.get(n.checked_sub(1)?).cloned())

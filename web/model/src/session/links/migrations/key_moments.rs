@@ -3,13 +3,13 @@
 //! An *instant* is all records with the same time. A *moment* describes the notable events of one
 //! instant. Its *main event* is the one with the highest priority, where the cursor goes.
 //!
-//! Moments remain only so that released links and code keep working. They are therefore not
-//! indexed, and each query reads the whole trace.
+//! Only links ask for moments. They are therefore not indexed, and each query reads the whole
+//! trace.
 
-use crate::index::changes_status;
-use crate::tooltips::{band_label, describe_event};
-use crate::{DiagramIndex, Phase};
+use super::Moments;
 use lightcone_base::sort::sort_by_key;
+use lightcone_diagram::tooltips::{band_label, describe_event};
+use lightcone_diagram::{Phase, changes_status};
 use lightcone_engine::Run;
 use lightcone_spec::Phases;
 use lightcone_trace::frame::Band;
@@ -24,12 +24,12 @@ const DESCRIPTION_CHARS_MAX: usize = 80;
 
 /// One or more notable events at the same instant.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct KeyMoment {
-    pub at_us: u64,
+pub(crate) struct KeyMoment {
+    pub(crate) at_us: u64,
     /// The record of the main event. `None` at time 0, where it stands for the end of the instant.
-    pub record: Option<RecordId>,
+    pub(crate) record: Option<RecordId>,
     /// The descriptions of the events, separated by semicolons.
-    pub words: String,
+    pub(crate) words: String,
 }
 
 /// Why a record is notable.
@@ -170,31 +170,32 @@ fn is_vote(run: &Run, record: &Record) -> bool {
     record.kind == RecordKind::Receive && kinds.contains(&run.message_kind(record.message))
 }
 
-impl DiagramIndex {
+impl Moments<'_> {
     /// The records that are both in the trace and indexed.
-    fn known_records(&self, run: &Run) -> Range<RecordId> {
-        let (_, indexed) = self.progress();
-        run.trace().first()..indexed.min(run.trace().len())
+    fn known_records(&self) -> Range<RecordId> {
+        let trace = self.run.trace();
+        trace.first()..self.index.indexed_records().min(trace.len())
     }
 
     /// The last non-routine arrival of a vote in a time range.
-    fn last_vote_in(&self, run: &Run, times_us: Range<u64>) -> Option<RecordId> {
-        let known = self.known_records(run);
+    fn last_vote_in(&self, times_us: Range<u64>) -> Option<RecordId> {
+        let run = self.run;
+        let known = self.known_records();
         let trace = run.trace();
         let start = trace.first_at(times_us.start).max(known.start);
         let end = trace.first_at(times_us.end).min(known.end);
-        (start..end).rfind(|&id| !self.is_routine(id) && is_vote(run, trace.record(id)))
+        (start..end).rfind(|&id| !self.index.is_routine(id) && is_vote(run, trace.record(id)))
     }
 
     /// The record that decides a phase: the one that makes its leader, or the last vote if nobody
-    /// wins. `phase` is a position in [`DiagramIndex::phases`].
-    pub fn deciding_record(&self, run: &Run, phase: usize) -> Option<RecordId> {
-        let phases = self.phases();
+    /// wins. `phase` is a position in the index's phases.
+    fn deciding_record(&self, phase: usize) -> Option<RecordId> {
+        let phases = self.index.phases();
         let current = phases.get(phase)?;
         if current.leader.is_some() {
             // If the run starts with a leader, use the last record at time 0, by which all
             // processes have started.
-            let last_at_start = run.trace().count_until(0).saturating_sub(1);
+            let last_at_start = self.run.trace().count_until(0).saturating_sub(1);
             return Some(current.record.max(last_at_start));
         }
 
@@ -215,25 +216,26 @@ impl DiagramIndex {
 
         // The latest phase has no end yet, so use its last vote so far.
         let end_us = next.map_or(u64::MAX, |next| next.from_us);
-        self.last_vote_in(run, current.from_us..end_us)
+        self.last_vote_in(current.from_us..end_us)
     }
 
     /// The known moments of a run, in chronological order.
-    pub fn moments(&self, run: &Run) -> Vec<KeyMoment> {
-        self.described_moments(run, DESCRIPTION_CHARS_MAX)
+    pub(super) fn notable_moments(&self) -> Vec<KeyMoment> {
+        self.described_moments(DESCRIPTION_CHARS_MAX)
     }
 
-    /// Like [`DiagramIndex::moments`], but each description lists all events of its instant.
-    pub fn unabridged_moments(&self, run: &Run) -> Vec<KeyMoment> {
-        self.described_moments(run, usize::MAX)
+    /// Like [`Self::notable_moments`], but each description lists all events of its instant.
+    pub(super) fn unabridged_moments(&self) -> Vec<KeyMoment> {
+        self.described_moments(usize::MAX)
     }
 
-    fn described_moments(&self, run: &Run, max_chars: usize) -> Vec<KeyMoment> {
+    fn described_moments(&self, max_chars: usize) -> Vec<KeyMoment> {
+        let run = self.run;
         let at_us = |id: RecordId| run.trace().record(id).at_us;
-        let known = self.known_records(run);
+        let known = self.known_records();
         let mut collector = EventCollector::default();
         for id in known.clone() {
-            collector.add_record(run, id, run.trace().record(id), self.is_routine(id));
+            collector.add_record(run, id, run.trace().record(id), self.index.is_routine(id));
         }
         for change in run.trace().bands.iter_from(0) {
             if known.contains(&change.record) {
@@ -243,15 +245,15 @@ impl DiagramIndex {
         let mut events = collector.events;
 
         if let Some(spec) = run.scenario().lab.spec().phases {
-            let last_vote = self.last_vote_in(run, 0..u64::MAX);
+            let last_vote = self.last_vote_in(0..u64::MAX);
             let mut result_count = 0;
-            for (position, phase) in self.phases().iter().enumerate() {
-                let Some(record) = self.deciding_record(run, position) else {
+            for (position, phase) in self.index.phases().iter().enumerate() {
+                let Some(record) = self.deciding_record(position) else {
                     continue;
                 };
-                // Released links refer to a moment by its position, so this rule must stay: a split
+                // Links refer to a moment by its position, so this rule must stay: a split
                 // vote is listed only if its phase has ended and no later vote follows.
-                let has_ended = position + 1 < self.phases().len();
+                let has_ended = position + 1 < self.index.phases().len();
                 let is_last_split = Some(record) == last_vote && has_ended;
                 if phase.leader.is_some() || is_last_split {
                     events.push((record, MomentKind::ElectionResult(*phase, spec)));
