@@ -1,10 +1,11 @@
 //! Identifies a view. Labs and guides name views by title, which [`ViewId::from_title`] converts.
 
+mod migrations;
+
 use lightcone_protocol::Lab;
 use lightcone_trace::frame::Panel;
+pub(crate) use migrations::SYSTEM_FORMER_TITLE;
 
-/// What released labs, guides and commands call [`ViewId::System`].
-pub(crate) const SYSTEM_FORMER_TITLE: &str = "Cluster";
 /// Keeps the key of a lab's view apart from those of the common views.
 const OWN_KEY_PREFIX: &str = "own:";
 
@@ -83,22 +84,22 @@ impl ViewId {
         }
     }
 
-    /// Reads a [key](ViewId::to_key), or the title that a released page has stored.
+    /// Reads a [key](ViewId::to_key), or its older form.
     pub fn from_key(lab: &dyn Lab, key: &str) -> ViewId {
-        let own_key = key.strip_prefix(OWN_KEY_PREFIX);
+        if let Some(own_key) = key.strip_prefix(OWN_KEY_PREFIX) {
+            return ViewId::listed(lab, own_key).unwrap_or_else(|| ViewId::own(lab, own_key));
+        }
         let mut common = ViewId::COMMON.into_iter();
-        let common = common.find(|view| view.id() == Some(key));
-        if let Some(view) = common.or_else(|| ViewId::common_titled(key)) {
-            return view;
-        }
+        common
+            .find(|view| view.id() == Some(key))
+            .unwrap_or_else(|| migrations::from_stored_title(lab, key))
+    }
 
-        // Each id was made from the title that its view had when it was released.
-        let id = own_key.map_or_else(|| slug(key), String::from);
+    /// The view that the lab lists under this id.
+    fn listed(lab: &dyn Lab, id: &str) -> Option<ViewId> {
         let mut listed = lab.script_profile().view_ids.iter();
-        match listed.find(|(known, _)| *known == id) {
-            Some((_, title)) => ViewId::own(lab, title),
-            None => ViewId::own(lab, own_key.unwrap_or(key)),
-        }
+        let (_, title) = listed.find(|(known, _)| *known == id)?;
+        Some(ViewId::own(lab, title))
     }
 
     pub fn title(&self) -> String {

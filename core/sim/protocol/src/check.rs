@@ -35,8 +35,7 @@ pub struct TypedTrace<'a, P: Protocol> {
     pub messages: &'a LargeSharedVec<P::Message>,
     pub(crate) details: &'a LargeSharedVec<Detail>,
     pub(crate) notes: &'a LargeSharedVec<P::Note>,
-    /// Whether a table is written to a file. It is here because the released `TracePrefix` cannot
-    /// gain a field.
+    /// Whether a table is written to a file.
     pub(crate) is_unabridged: bool,
 }
 

@@ -19,6 +19,7 @@ pub mod console;
 pub mod http;
 mod labs;
 mod local_messages;
+mod migrations;
 mod replacements;
 mod setup;
 mod sharing;
@@ -273,7 +274,7 @@ impl Scenario {
         let until = object.take("until_ms");
         if let Some(actions) = object.take("acts") {
             scenario.acts = read_actions(&actions, &scenario).or_else(|error| {
-                let lab = setup::with_earlier_guess(&setup, scenario.lab);
+                let lab = migrations::with_earlier_guess(&setup, scenario.lab);
                 scenario.lab = lab
                     .filter(|lab| lab.machine(&scenario.setup).is_ok())
                     .ok_or_else(|| error.clone())?;

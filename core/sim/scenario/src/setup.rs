@@ -80,19 +80,6 @@ fn read_program(
     })
 }
 
-/// The lab with the processes that an earlier release guessed, if the `setup` leaves them to a
-/// guess.
-pub(crate) fn with_earlier_guess(doc: &JsonValue<'_>, lab: &dyn Lab) -> Option<&'static dyn Lab> {
-    let program = lab
-        .spec()
-        .program
-        .filter(|program| program.processes.is_some() && program.tests.is_none())?;
-    if doc.object().ok()?.take("processes").is_some() {
-        return None;
-    }
-    (lab.language()?.load)(program.source, Some(ONE_PER_CLASS)).ok()
-}
-
 /// Builds a `setup` from the explicit fields, and the switches and periods of holding in `rest`.
 pub(crate) fn write(spec: &LabSpec, mut fields: JsonObject, rest: &Setup) -> JsonObject {
     let mut setup = JsonObject::new();

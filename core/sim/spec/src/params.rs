@@ -73,8 +73,8 @@ pub enum Value {
 pub struct Fields(
     /// Each value with the name of its parameter.
     Vec<(&'static str, Value)>,
-    /// The [`Setup::hold_periods`]. They are stored here because `Setup` is released API and cannot
-    /// gain a field.
+    /// The [`Setup::hold_periods`]. They are stored here because labs build a `Setup` from its
+    /// fields, so it cannot gain one.
     pub(crate) Vec<HoldPeriod>,
     /// Whether a workload with these arguments has Poisson arrivals. It is stored here because
     /// `Workload` cannot gain a field either.

@@ -229,8 +229,6 @@ pub enum Hint {
     Reveal(MessageId),
     /// A process's band from this record on.
     Band(NodeId, Option<BandHint>),
-    /// The band of a group, by its index in [`RunHints::groups`].
-    GroupBand(usize, Option<BandHint>),
     /// Sets the footnote of a process's current band.
     Footnote(NodeId, String),
     /// What this record delivers, in a few characters.

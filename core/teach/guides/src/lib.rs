@@ -2,13 +2,13 @@
 //! `docs/guides.md` and `docs/assignments.md` describe the format. All input is untrusted.
 
 mod dry_run;
-mod editions;
 pub mod glossary;
 mod guide;
 pub mod language;
 pub mod link_packing;
 mod mail;
 mod markdown;
+mod migrations;
 mod parse;
 mod programming;
 mod spelling;
@@ -43,7 +43,9 @@ pub fn check_guide(labs: Labs, source: &str) -> Result<Guide, Vec<GuideError>> {
     let guide = Guide::parse(labs, source)?;
     match dry_run::play_steps(labs, &guide) {
         Ok(_) => Ok(guide),
-        Err(errors) => editions::with_earlier_editions(labs, &guide, errors.clone()).ok_or(errors),
+        Err(errors) => {
+            migrations::with_earlier_editions(labs, &guide, errors.clone()).ok_or(errors)
+        }
     }
 }
 

@@ -4,7 +4,7 @@
 //! An *answer* covers the whole assignment, and a *solution* one task. A task's *start* is the
 //! scenario that it begins with. To *verify* a solution is to replay it and judge the result.
 
-use crate::editions::{start_for, start_with_source};
+use crate::migrations::{start_for, start_with_source};
 use crate::parse::match_steps;
 use crate::programming::first_scenario_json;
 use crate::task::{DiagramSelection, TaskCheck, TaskVerdict};

@@ -4,9 +4,9 @@
 //! A task's *start* is the scenario that it begins with. The start's actions are *given*, and the
 //! reader's are *added*.
 
-use crate::editions::start_for;
 use crate::guide::check_known_name;
 use crate::language::EventRef;
+use crate::migrations::start_for;
 use crate::{LocatedCommand, RECORDS_MAX};
 use lightcone_base::clock::Relation;
 use lightcone_base::format::{pluralize, with_thousands};

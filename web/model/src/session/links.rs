@@ -7,8 +7,7 @@
 
 pub(super) mod migrations;
 
-use self::migrations::Moments;
-use super::player::playback::SPEEDS;
+use self::migrations::moments::Moments;
 use super::view::viewport::WINDOW_SPAN_MIN;
 use super::{SavedSession, Session, Viewer};
 use crate::persistence::share_link::{Link, join_sentences};
@@ -60,7 +59,7 @@ type SettingParser = fn(&mut Viewer, Option<&str>) -> bool;
 const SETTING_PARSERS: [(&str, SettingParser); 14] = [
     ("l", apply_labels_setting),
     ("a", apply_axis_setting),
-    ("p", apply_speed_setting),
+    ("p", migrations::apply_speed_setting),
     ("pace", apply_pace_setting),
     ("h", apply_hidden_setting),
     ("w", apply_window_setting),
@@ -70,7 +69,7 @@ const SETTING_PARSERS: [(&str, SettingParser); 14] = [
     ("g", apply_groups_setting),
     ("q", apply_search_setting),
     ("r", apply_detail_setting),
-    ("d", apply_direction_setting),
+    ("d", migrations::apply_direction_setting),
     (SELECTION_KEY, apply_selection_setting),
 ];
 
@@ -280,7 +279,7 @@ impl Session {
     }
 
     /// The value of `r`, or an empty text to leave it out. A zoomed view always gets one, because
-    /// it would otherwise be read as a link of a released version.
+    /// it would otherwise be read as an older link.
     fn detail_setting(&self) -> &'static str {
         let is_default = self.view.detail.chosen_level() == Some(DetailLevel::Automatic)
             && !self.view.viewport.is_zoomed();
@@ -372,22 +371,9 @@ impl Viewer<'_> {
                 .find(|(k, _)| k == key)
                 .map(|(_, v)| v.as_str())
         };
-        let has_own_window = value("w").is_some_and(|window| window != DEFAULT_WINDOW);
-        // Links of released versions may give a window without an axis. Such a window is in the
-        // units of the default view's axis, so switch to that.
-        if value("a").is_none() && has_own_window {
-            let viewport = &mut self.view_mut().viewport;
-            viewport.set_axis(viewport.default_view().axis);
-        }
+        migrations::supply_missing_axis(self, &value);
         let is_valid = SETTING_PARSERS.map(|(key, apply)| apply(self, value(key)));
-        // Links of released versions may be zoomed in without giving a level of detail. Show the
-        // summary then, because the rows might hide the messages that the link is about.
-        let is_zoomed = value("f") == Some("0") && has_own_window;
-        if value("r").is_none() && value("d") != Some("down") && is_zoomed {
-            self.view_mut()
-                .detail
-                .choose_level(Some(DetailLevel::Summary));
-        }
+        migrations::supply_missing_detail(self, &value);
         self.update_framing();
         // The default window may be narrower than on the sender's screen, and so miss the cursor.
         if value("w") == Some(DEFAULT_WINDOW) && !self.view.viewport.contains(self.cursor_units()) {
@@ -424,15 +410,6 @@ fn apply_axis_setting(s: &mut Viewer, value: Option<&str>) -> bool {
     if let Some(axis) = parsed.filter(|axis| *axis != s.view.viewport.axis()) {
         s.view_mut().viewport.set_axis(axis);
         s.reset_window();
-    }
-    parsed.is_some() || value.is_none()
-}
-
-/// Older links give simulated seconds per real second.
-fn apply_speed_setting(s: &mut Viewer, value: Option<&str>) -> bool {
-    let parsed = value.and_then(|p| SPEEDS.get(p.parse::<usize>().ok()?));
-    if let Some(speed) = parsed {
-        s.player_mut().playback.set_speed(*speed);
     }
     parsed.is_some() || value.is_none()
 }
@@ -481,16 +458,6 @@ fn apply_window_setting(s: &mut Viewer, value: Option<&str>) -> bool {
 fn apply_follow_setting(s: &mut Viewer, value: Option<&str>) -> bool {
     s.view_mut().viewport.set_follows_cursor(value != Some("0"));
     value.is_none_or(|f| f == "0" || f == "1")
-}
-
-/// Links of released versions could turn the time axis. They get the rows.
-fn apply_direction_setting(s: &mut Viewer, value: Option<&str>) -> bool {
-    if value == Some("down") && s.view.detail.is_summary() {
-        s.view_mut()
-            .detail
-            .choose_level(Some(DetailLevel::Overview));
-    }
-    value.is_none_or(|d| d == "down" || d == "right")
 }
 
 fn apply_order_setting(s: &mut Viewer, value: Option<&str>) -> bool {

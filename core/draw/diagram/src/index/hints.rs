@@ -384,10 +384,6 @@ impl HintTable {
                 self.summary.retries.keep(message);
             }
             Hint::Band(node, band) => self.processes[usize::from(node)].running_band = band,
-            Hint::GroupBand(group, band) => {
-                let lane = self.processes.len() + group;
-                push_band(&mut self.bands[lane], id, band);
-            }
             Hint::Footnote(node, text) => {
                 if let Some(BandStart {
                     band: Some(band), ..

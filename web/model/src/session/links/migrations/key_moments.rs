@@ -6,7 +6,7 @@
 //! Only links ask for moments. They are therefore not indexed, and each query reads the whole
 //! trace.
 
-use super::Moments;
+use super::moments::Moments;
 use lightcone_base::sort::sort_by_key;
 use lightcone_diagram::tooltips::{band_label, describe_event};
 use lightcone_diagram::{Phase, changes_status};
