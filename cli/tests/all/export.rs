@@ -4,13 +4,13 @@ mod checkers;
 
 use crate::common::{lightcone, lightcone_command, stderr, stdout, temp_file, temp_path};
 use lightcone_core::labs::{LABS, parse};
-use lightcone_core::spec::ExerciseKind;
 use lightcone_diagram::scene::{Scene, Shape};
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{Axis, DiagramIndex, FigurePreset, default_view, figure_view, lay_out};
 use lightcone_export::ExportFormat;
 use lightcone_export::picture::pdf;
 use lightcone_export::picture::pdf::FontFiles;
+use lightcone_spec::ExerciseKind;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -339,9 +339,12 @@ fn a_pdf_keeps_the_colours_of_emoji() {
     }
     let mut scene = Scene {
         width: 100.0,
+        height: 27.0,
         ..Scene::default()
     };
-    lightcone_export::picture::add_caption(&mut scene, "❌");
+    scene
+        .items
+        .push(lightcone_diagram::layout::Font::PLAIN.item((6.0, 15.0), "❌".into()));
     let has_colours = |rasterise: pdf::Rasterise| {
         let file = pdf::write(
             &scene,

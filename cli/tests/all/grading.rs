@@ -5,11 +5,11 @@ mod fairness;
 mod late_messages;
 
 use lightcone_core::engine::Run;
-use lightcone_core::engine::explore::{self, Limits, Search};
-use lightcone_core::labs::program::{Interpreter, PYTHON, install};
 use lightcone_core::protocol::Lab;
 use lightcone_core::scenario::Scenario;
+use lightcone_engine::explore::{self, Limits, Search};
 use lightcone_grading::*;
+use lightcone_labs::program::{Interpreter, PYTHON, install};
 use lightcone_test_support::scaled_cases;
 
 const LOCK: &str = include_str!("../../../programs/ricart-agrawala.py");
@@ -62,7 +62,7 @@ fn failure(test: &TestResult) -> (&str, Option<&FailingRun>) {
 
 fn replay(json: &str) -> Run {
     lightcone_core::engine::run(
-        Scenario::parse(json, &[&lightcone_core::labs::program::LAB])
+        Scenario::parse(json, &[&lightcone_labs::program::LAB])
             .expect("a failing run is a scenario"),
     )
 }
@@ -401,17 +401,3 @@ def always_fine(processes):
 def finally_idle(processes):
     return processes['P2'].state != 'held'
 ";
-
-#[test]
-fn the_released_runner_reports_an_unchecked_test_as_failed() {
-    use lightcone_core::grading as released;
-    install_interpreter();
-    let tests = &format!("{SKIPPED_RULE}def scenario_down():\n    crash(1, 'P2')\n");
-    let mut runner = released::TestRunner::new(LOCK, None, Some(tests)).unwrap();
-    assert_eq!(runner.report(), &released::list_tests(tests).unwrap());
-    while runner.step() {}
-    let current = &report(LOCK, tests).tests[0];
-    assert!(matches!(current.status, TestStatus::Unchecked { .. }));
-    assert!(!runner.report().all_passed());
-    assert!(runner.report().tests[0].is_unchecked());
-}

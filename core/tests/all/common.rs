@@ -1,6 +1,6 @@
 //! Shared test utilities: random scenarios, trace parsing and access to the shared data.
 
-use lightcone_core::base::random::{Purpose, in_range, random_u64};
+use lightcone_base::random::{Purpose, in_range, random_u64};
 use lightcone_core::engine::Run;
 use lightcone_core::labs;
 use lightcone_core::scenario::Scenario;
@@ -176,7 +176,7 @@ pub(crate) fn scaled_minimum(full_count: u64) -> usize {
 
 /// What is visible at a run's cursor.
 pub(crate) fn visible_state(run: &Run) -> VisibleState {
-    (run.frame(), [run.views(), run.panels()].concat())
+    (run.frame(), run.views())
 }
 
 /// Reads public data with known answers from `LIGHTCONE_DATA` or from beside the project. The data

@@ -3,22 +3,22 @@
 use crate::common::{
     parse_scenario, run_builtin_with_index, run_with_index, scaled_cases, scene_texts,
 };
-use lightcone_core::engine::event_ref::find_step_event;
 use lightcone_core::engine::explore::random_scenario;
-use lightcone_core::engine::story::Story;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::LABS;
 use lightcone_core::protocol::episodes::Prominence;
 use lightcone_core::spec::Setup;
-use lightcone_core::trace::causality::step_input;
 use lightcone_core::trace::{ActionTime, PlannedAction, RecordId, RecordKind};
 use lightcone_diagram::scene::{Scene, Shape, ShapeOwner};
 use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{
-    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
-    FigureSize, automatic_steps, fit_figure, fit_story_figure, lay_out, round_trip_of, svg,
+    Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
+    FigureRequest, FigureSize, ResolvedSteps, RunFigure, fit_figure, fit_story_figure, lay_out,
+    round_trip_of, svg,
 };
-use lightcone_diagram::{Caption, RunFigure};
+use lightcone_engine::event_ref::find_step_event;
+use lightcone_engine::story::Story;
+use lightcone_trace::causality::step_input;
 
 /// A lab's introduction with further console lines, each at a time in milliseconds.
 fn continued(lab: &str, lines: &[(u64, &str)], until_ms: u64) -> (Run, DiagramIndex) {
@@ -291,7 +291,7 @@ fn refusals_and_changes_of_the_network_give_their_details() {
             {"at_ms":1,"act":{"network":{"delay_ms":{"uniform":[8,16]},"loss":0.125}}},
             {"at_ms":2,"act":{"restart":{"node":"P1"}}}]}"#,
     ));
-    let steps = automatic_steps(&run, &DiagramIndex::of(&run), 0..run.trace().len(), 0);
+    let steps = ResolvedSteps::with_story(&run, &Story::of(&run)).events;
     assert_eq!(
         steps.iter().map(|step| &step.step.says).collect::<Vec<_>>(),
         [
@@ -300,7 +300,10 @@ fn refusals_and_changes_of_the_network_give_their_details() {
         ]
     );
     for step in steps {
-        assert_eq!(find_step_event(&step.step.event, &run), Ok(step.id));
+        assert_eq!(
+            find_step_event(&step.to_stored(&run).event, &run),
+            Ok(step.id)
+        );
         assert_eq!(run.reasons(step.id).len(), 1);
     }
 }

@@ -1,17 +1,18 @@
 //! What the labs show in their two panes, and the words that they use.
 
 use crate::common::builtin_scenario;
-use lightcone_core::engine::{HintedRecord, Run, run};
+use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::{self, LABS};
-use lightcone_core::spec::{ExerciseKind, LegacyName};
 use lightcone_core::trace::RecordKind;
 use lightcone_core::trace::frame::{ChipStyle, Highlight, Panel};
 use lightcone_core::trace::hints::Hint;
 use lightcone_diagram::DiagramIndex;
 use lightcone_diagram::search::{Query, Search};
 use lightcone_diagram::tooltips::describe_event;
+use lightcone_engine::HintedRecord;
 use lightcone_export::table::TextTable;
 use lightcone_figures::ViewId;
+use lightcone_spec::ExerciseKind;
 
 fn panel(run: &Run, title: &str) -> Panel {
     run.views()
@@ -400,7 +401,11 @@ fn a_lost_reply_does_not_read_like_a_lost_update() {
         "the message “ok, counter 0” is lost: its receiver was down"
     );
     assert_eq!(
-        LegacyName::reword(run.scenario().lab.spec().former, "zk-lock", &text),
+        lightcone_spec::migrations::former_wording(
+            run.scenario().lab.spec().former,
+            "zk-lock",
+            &text
+        ),
         label
     );
 }

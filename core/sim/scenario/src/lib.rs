@@ -15,17 +15,16 @@
 
 mod actions;
 mod annotations;
-mod compat;
 pub mod console;
 pub mod http;
 mod labs;
 mod local_messages;
+mod migrations;
 mod replacements;
 mod setup;
 mod sharing;
 mod steps;
 mod suggest;
-#[doc(hidden)]
 pub mod words;
 
 pub use actions::{ParseContext, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, read_action, read_id};
@@ -275,7 +274,7 @@ impl Scenario {
         let until = object.take("until_ms");
         if let Some(actions) = object.take("acts") {
             scenario.acts = read_actions(&actions, &scenario).or_else(|error| {
-                let lab = setup::with_earlier_guess(&setup, scenario.lab);
+                let lab = migrations::with_earlier_guess(&setup, scenario.lab);
                 scenario.lab = lab
                     .filter(|lab| lab.machine(&scenario.setup).is_ok())
                     .ok_or_else(|| error.clone())?;

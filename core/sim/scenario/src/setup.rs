@@ -13,7 +13,6 @@ pub const PROGRAM_KEY: &str = "program";
 /// The key of its tests' source text.
 pub const TESTS_KEY: &str = "tests";
 /// The JSON of a `setup.processes` that asks for the earlier guess of a program's processes.
-#[doc(hidden)]
 pub const ONE_PER_CLASS: &str = "\"one-per-class\"";
 
 /// Reads a `setup`. Also returns the lab whose tables describe it.
@@ -79,19 +78,6 @@ fn read_program(
             error.to_string(),
         )
     })
-}
-
-/// The lab with the processes that an earlier release guessed, if the `setup` leaves them to a
-/// guess.
-pub(crate) fn with_earlier_guess(doc: &JsonValue<'_>, lab: &dyn Lab) -> Option<&'static dyn Lab> {
-    let program = lab
-        .spec()
-        .program
-        .filter(|program| program.processes.is_some() && program.tests.is_none())?;
-    if doc.object().ok()?.take("processes").is_some() {
-        return None;
-    }
-    (lab.language()?.load)(program.source, Some(ONE_PER_CLASS)).ok()
 }
 
 /// Builds a `setup` from the explicit fields, and the switches and periods of holding in `rest`.

@@ -73,8 +73,8 @@ pub enum Value {
 pub struct Fields(
     /// Each value with the name of its parameter.
     Vec<(&'static str, Value)>,
-    /// The [`Setup::hold_periods`]. They are stored here because `Setup` is released API and cannot
-    /// gain a field.
+    /// The [`Setup::hold_periods`]. They are stored here because labs build a `Setup` from its
+    /// fields, so it cannot gain one.
     pub(crate) Vec<HoldPeriod>,
     /// Whether a workload with these arguments has Poisson arrivals. It is stored here because
     /// `Workload` cannot gain a field either.
@@ -82,19 +82,12 @@ pub struct Fields(
 );
 
 impl Fields {
-    #[doc(hidden)]
     pub fn has_poisson_arrivals(&self) -> bool {
         self.2
     }
 
-    #[doc(hidden)]
     pub fn set_poisson_arrivals(&mut self, is_poisson: bool) {
         self.2 = is_poisson;
-    }
-
-    /// Whether every field set in `other` is set to the same value here.
-    pub fn has_all_of(&self, other: &Fields) -> bool {
-        other.0.iter().all(|given| self.0.contains(given))
     }
 
     /// Takes the values of `params` from `object`, leaving its other keys.

@@ -10,7 +10,7 @@
 //! - MESIF: Goodman & Hum 2009: the most recent reader has F, and only F, E and M supply the line.
 //! - Write-through, V and I: Culler & Singh 1999, §5.3.1 (Figure 5.4), without and with allocation.
 
-use lightcone_core::coherence::{
+use lightcone_coherence::{
     CacheGeometry, CoherenceConfig, CoherenceProtocol, SnoopingBus, Supplier, config_from_names,
 };
 use lightcone_core::engine::run;
@@ -511,9 +511,15 @@ fn compare_bus_with_model(config: CoherenceConfig, table: &str, seed: u64) -> u6
         _ => None,
     });
     let (columns, rows) = counters.expect("a table of counters");
-    for ((_, cells), expected) in rows.iter().zip(&model.counters) {
-        for (name, cell) in columns.iter().zip(cells) {
-            let value = expected.get(name.as_str()).copied().unwrap_or(0);
+    let counters = lightcone_coherence::Counters::default().named_values_for(config.family);
+    assert_eq!(
+        (rows.len(), columns.len()),
+        (counters.len(), model.counters.len())
+    );
+    for ((heading, cells), (name, _)) in rows.iter().zip(counters) {
+        assert_eq!(heading, lightcone_coherence::Counters::heading(name));
+        for (cell, expected) in cells.iter().zip(&model.counters) {
+            let value = expected.get(name).copied().unwrap_or(0);
             assert_eq!(
                 cell.text,
                 value.to_string(),
