@@ -3,10 +3,11 @@
 #[doc(inline)]
 pub use lightcone_protocol::{
     BandFn, BrokenAssumption, Check, CheckContext, Context, CrashNotice, DiagramHints, DynamicRole,
-    Extensions, HintContext, Input, InvalidValue, Lab, LabFor, LaneRequest, MarkedRequests, Meter,
-    Out, PastSearch, Presentation, ProcessInfo, ProcessView, Protocol, Reading, ReplyStatus,
-    RuleCheck, RuleViolation, RuleViolations, ScriptProfile, Situation, SituationSetup,
-    SummaryHint, TimingAdvice, TracePrefix, TrackHint, TrackOwner, TrafficRequest, TypedTrace,
+    Extensions, HintContext, Input, InvalidValue, Lab, LabFor, LaneRequest, MarkedRequests,
+    MeasureSpec, MessageFacts, Meter, NoteFacts, OperationHints, Out, PastSearch, Presentation,
+    ProcessInfo, ProcessView, Protocol, Reading, ReplyStatus, RuleCheck, RuleViolation,
+    RuleViolations, ScriptExample, ScriptProfile, Situation, SituationSetup, SummaryHint,
+    TimingAdvice, TracePrefix, TrackHint, TrackOwner, TrafficRequest, TypedTrace,
 };
 
 /// Writes a run's automatic steps in the lab's words.

@@ -3,6 +3,6 @@
 #[doc(inline)]
 pub use lightcone_spec::{
     Aggregation, BuiltinScenario, ClockLabels, Delay, DiagramStyle, Fields, LabSpec, LabSummary,
-    LinkSettings, Operation, Param, ParamType, Phases, Rule, RuleKind, Sample, ScreenHints, Series,
-    Setup, Switch, TimerSpec, Topic, Value, Values, builtin_scenarios,
+    LinkSettings, Meaning, Operation, Param, ParamType, Phases, Rule, RuleKind, Sample,
+    ScreenHints, Series, Setup, Switch, TimerSpec, Topic, Value, Values, builtin_scenarios,
 };

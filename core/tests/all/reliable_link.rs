@@ -16,12 +16,7 @@ use std::collections::BTreeMap;
 #[derive(Clone, Copy, Debug)]
 struct Pipe;
 
-static ARGS: [Param; 1] = [Param {
-    name: "to",
-    takes: ParamType::Node(&[]),
-    default: None,
-    says: "Receiver.",
-}];
+static ARGS: [Param; 1] = [Param::required("to", ParamType::Node(&[]), "Receiver.")];
 static OPERATIONS: [Operation; 1] = [Operation {
     name: "send",
     at: &[],

@@ -5,6 +5,7 @@ use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::protocol::DynamicRole;
 use lightcone_core::trace::{MessageId, RecordKind};
+use lightcone_spec::{Meaning, Param};
 use lightcone_test_support::{run_lines, valid_scenario};
 
 fn sent_messages(run: &Run) -> impl Iterator<Item = MessageId> {
@@ -50,24 +51,24 @@ fn profiles_have_valid_settings_and_examples_that_fit_the_panel() {
             labs::parse,
             &format!(r#"{{"format":"lightcone/1","lab":"{id}"}}"#),
         );
-        for (name, json) in profile.textbook_settings {
-            assert_eq!(empty.with_setup_field(name, json).err(), None);
-        }
-        for (name, values) in profile.searched_settings {
-            let param = lab.spec().setup.iter().find(|param| param.name == *name);
-            for json in *values {
+        for param in lab.spec().setup {
+            if let Some(json) = param.textbook {
+                assert_eq!(empty.with_setup_field(param.name, json).err(), None);
+            }
+            for json in param.searched {
                 let value = JsonValue::parse(json).expect("a value is JSON");
-                let read = param.expect(name).takes.read(&value, &[], &[]);
-                assert_eq!(read.err(), None, "{id}: {name}");
+                let read = param.takes.read(&value, &[], &[]);
+                assert_eq!(read.err(), None, "{id}: {}", param.name);
             }
         }
-        for name in profile.size_settings {
+        assert!(lab.spec().main_size().is_some(), "{id}");
+        for Param { name, .. } in lab.spec().settings_with(Meaning::Size) {
             let [few, many] =
                 ["3", "5"].map(|count| empty.with_setup_field(name, count).unwrap().names().len());
             assert_eq!(many, few + 2, "{id}: {name}");
         }
         assert_eq!(profile.examples.len(), 3, "{id}");
-        for example in profile.examples {
+        for example in profile.examples.iter().map(|example| example.text) {
             assert!(
                 example.starts_with(&format!("lab {id}\ntitle ")),
                 "{example}"

@@ -11,14 +11,14 @@ mod reasons;
 mod traffic;
 
 use crate::checks;
-use crate::protocol::{CausalKv, Ctx, Message, Note, Timer, node_state};
+use crate::protocol::{CausalKv, Ctx, Message, Note, node_state};
 use crate::spec::script;
 use lightcone_base::json::{JsonObject, Payload};
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, Context, DiagramHints, Extensions, LaneRequest, PastSearch, Presentation, ProcessView,
-    ReplyStatus, RuleCheck, ScriptProfile, TracePrefix, TrafficRequest,
+    BandFn, Context, DiagramHints, Extensions, LaneRequest, MessageFacts, NoteFacts, PastSearch,
+    Presentation, ProcessView, ReplyStatus, RuleCheck, ScriptProfile, TracePrefix, TrafficRequest,
 };
 use lightcone_spec::Value;
 use lightcone_trace::cards::Cards;
@@ -32,6 +32,7 @@ impl Presentation for CausalKv {
     const EXTENSIONS: Extensions<Self> = Extensions {
         // A node asks one peer at a time, and its interval varies by a quarter.
         recovery_us: |setup| setup.anti_entropy_us * (setup.nodes.count() as u64 - 1) * 5 / 4,
+        clock_from_past: clocks::before_and_after,
         ..Extensions::NONE
     };
 
@@ -62,50 +63,27 @@ impl Presentation for CausalKv {
         )
     }
 
-    fn message_kind(message: &Message) -> &'static str {
-        match message {
-            Message::Ask { .. } => "request",
-            Message::Answer { .. } => "answer",
-            Message::Replicate(_) => "replication",
-            Message::Digest { .. } | Message::Repair { .. } => "anti-entropy",
-        }
-    }
-
     fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
-        labels::describe_message(ctx, message, data, Quoting::Off)
+        labels::describe_message(ctx, message, data, Quoting::of(ctx))
     }
 
-    fn quoted_label(ctx: &Ctx, message: &Message) -> Option<String> {
-        Some(labels::describe_message(
-            ctx,
-            message,
-            &mut JsonObject::new(),
-            Quoting::On,
-        ))
-    }
-
-    /// Only `Replicate` counts. A repair carries many writes, which are applied on arrival without
-    /// waiting.
-    fn item_sent(message: &Message) -> Option<(NodeId, u64)> {
-        match message {
-            Message::Replicate(version) => Some((version.origin, version.seq.into())),
-            _ => None,
+    fn message_facts(message: &Message) -> MessageFacts {
+        MessageFacts {
+            kind: match message {
+                Message::Ask { .. } => "request",
+                Message::Answer { .. } => "answer",
+                Message::Replicate(_) => "replication",
+                Message::Digest { .. } | Message::Repair { .. } => "anti-entropy",
+            },
+            name: Some(script::message_name(message)),
+            // A repair carries many writes, which are applied on arrival without waiting.
+            item: match message {
+                Message::Replicate(version) => Some((version.origin, version.seq.into())),
+                _ => None,
+            },
+            is_background: matches!(message, Message::Digest { .. } | Message::Repair { .. }),
+            ..MessageFacts::PLAIN
         }
-    }
-
-    fn discards_item(note: &Note) -> bool {
-        matches!(note, Note::Arrived { fate, .. } if fate.duplicates > 0)
-    }
-
-    fn item_delivered(note: &Note) -> Option<(NodeId, u64)> {
-        match note {
-            Note::Applied { version, .. } => Some((version.origin, version.seq.into())),
-            _ => None,
-        }
-    }
-
-    fn message_name(message: &Message) -> &'static str {
-        script::message_name(message)
     }
 
     fn message_payloads(_ctx: &Ctx, message: &Message) -> Vec<String> {
@@ -118,11 +96,18 @@ impl Presentation for CausalKv {
         note: &Note,
         data: &mut JsonObject,
     ) -> Option<String> {
-        labels::describe_note(ctx, kind, note, data, Quoting::Off)
+        labels::describe_note(ctx, kind, note, data, Quoting::of(ctx))
     }
 
-    fn quoted_note_label(ctx: &Ctx, kind: RecordKind, note: &Note) -> Option<String> {
-        labels::describe_note(ctx, kind, note, &mut JsonObject::new(), Quoting::On)
+    fn note_facts(note: &Note) -> NoteFacts<'_> {
+        NoteFacts {
+            delivered_item: match note {
+                Note::Applied { version, .. } => Some((version.origin, version.seq.into())),
+                _ => None,
+            },
+            discards_item: matches!(note, Note::Arrived { fate, .. } if fate.duplicates > 0),
+            ..NoteFacts::PLAIN
+        }
     }
 
     fn rule_for_event(
@@ -132,10 +117,6 @@ impl Presentation for CausalKv {
         note: &Note,
     ) -> Option<(String, &'static str)> {
         reasons::rule_for_event(ctx, kind, node, note)
-    }
-
-    fn clock_from_past(past: &PastSearch<'_, Self>) -> Option<(Vec<u32>, Vec<u32>)> {
-        clocks::before_and_after(past)
     }
 
     fn explain_event(past: &PastSearch<'_, Self>) -> Option<Explanation> {
@@ -155,10 +136,6 @@ impl Presentation for CausalKv {
     }
 
     const BAND: Option<BandFn<Self>> = Some(|_, _, processes| panels::band(processes));
-
-    fn is_timeout(timer: Timer) -> bool {
-        !matches!(timer, Timer::AntiEntropy | Timer::Check)
-    }
 
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))

@@ -4,8 +4,8 @@ pub(crate) mod script;
 
 use crate::scenarios::SCENARIOS;
 use lightcone_spec::{
-    DiagramStyle, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabSpec, Operation, Param,
-    ParamType, Rule, Switch, TimerSpec,
+    DiagramStyle, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabSpec, Meaning, Operation,
+    Param, ParamType, Rule, Switch, TimerSpec,
 };
 
 /// A clock with seven components is still readable in a label.
@@ -33,14 +33,19 @@ const fn millis_param(
 }
 
 pub(super) static SETUP: [Param; 7] = [
-    Param::int("nodes", 1..=NODES_MAX, "3", "Number of nodes."),
-    Param::int("clients", 1..=CLIENTS_MAX, "2", "Number of clients."),
+    Param::int("nodes", 1..=NODES_MAX, "3", "Number of nodes.")
+        .meaning(Meaning::Size)
+        .searched(&["2", "4"]),
+    Param::int("clients", 1..=CLIENTS_MAX, "2", "Number of clients.")
+        .meaning(Meaning::Size)
+        .searched(&["1", "3"]),
     millis_param(
         "wait_ms",
         0,
         "200",
         "How long a node waits for a request's dependencies before rejecting it.",
-    ),
+    )
+    .searched(&["0", "40"]),
     millis_param(
         "check_ms",
         1_000,
@@ -52,7 +57,8 @@ pub(super) static SETUP: [Param; 7] = [
         1_000..=ROUND_US_MAX,
         "120",
         "How often a node compares clocks with a peer. It contacts its peers in turn.",
-    ),
+    )
+    .searched(&["30", "600"]),
     millis_param(
         "retry_ms",
         1_000,
@@ -65,7 +71,8 @@ pub(super) static SETUP: [Param; 7] = [
         "200",
         "How long a client waits for a reply before giving up, in addition to the node's maximum \
          wait.",
-    ),
+    )
+    .searched(&["60", "600"]),
 ];
 
 const NODE: Param = Param::new(
@@ -76,7 +83,8 @@ const NODE: Param = Param::new(
     },
     "\"any\"",
     "The node to send the request to; “any” uses each node in turn.",
-);
+)
+.meaning(Meaning::Server);
 const KEY: Param = Param::new(
     "key",
     ParamType::Text {
@@ -332,18 +340,22 @@ static TIMERS: [TimerSpec; 5] = [
         "The node compares clocks with a peer, and they exchange any missing writes. This way, \
          even lost writes eventually arrive.",
         "Demers et al. 1987, §1.3",
-    ),
+    )
+    .not_timeout(),
     TimerSpec::new(
         "check",
         "The node checks whether any of the writes it is holding back can now be applied.",
         "Lloyd et al. 2011, COPS",
-    ),
+    )
+    .shown_as("buffer check")
+    .not_timeout(),
     TimerSpec::new(
         "wait",
         "A request's dependencies did not arrive in time. The node rejects the request and \
          reports which writes are missing.",
         SESSIONS_SOURCE,
-    ),
+    )
+    .shown_as("dependency wait"),
     TimerSpec::new(
         "resend",
         "No reply has arrived. The client retries with the same request number, so a write is \

@@ -16,8 +16,8 @@ use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, DiagramHints, LaneRequest, PastSearch, Presentation, ProcessView, RuleCheck,
-    ScriptProfile, TracePrefix, TrafficRequest,
+    BandFn, DiagramHints, LaneRequest, MessageFacts, NoteFacts, PastSearch, Presentation,
+    ProcessView, RuleCheck, ScriptProfile, TracePrefix, TrafficRequest,
 };
 use lightcone_trace::cards::Cards;
 use lightcone_trace::explanation::{Explanation, Question};
@@ -30,36 +30,21 @@ impl Presentation for CausalMulticast {
 
     fn describe_message(ctx: &Ctx, message: &Arc<Message>, data: &mut JsonObject) -> String {
         labels::add_message_fields(ctx, message, data);
-        labels::short_label(message)
-    }
-
-    fn quoted_label(_ctx: &Ctx, message: &Arc<Message>) -> Option<String> {
-        Some(labels::payload_label(message, Quoting::On))
-    }
-
-    fn own_clock(note: &Note) -> Option<(&[u32], &[u32])> {
-        Some((&note.before, &note.after))
-    }
-
-    fn item_sent(message: &Arc<Message>) -> Option<(NodeId, u64)> {
-        message.multicast_id()
-    }
-
-    fn discards_item(note: &Note) -> bool {
-        matches!(note.event, EventKind::Received(_, ArrivalResult::Duplicate))
-    }
-
-    fn item_delivered(note: &Note) -> Option<(NodeId, u64)> {
-        match &note.event {
-            EventKind::Delivered(message, _) => message.multicast_id(),
-            _ => None,
+        if ctx.is_for_sentence {
+            labels::payload_label(message, Quoting::On)
+        } else {
+            labels::short_label(message)
         }
     }
 
-    fn message_name(message: &Arc<Message>) -> &'static str {
-        match message.direct_number {
-            None => "Multicast",
-            Some(_) => "Message",
+    fn message_facts(message: &Arc<Message>) -> MessageFacts {
+        MessageFacts {
+            name: Some(match message.direct_number {
+                None => "Multicast",
+                Some(_) => "Message",
+            }),
+            item: message.multicast_id(),
+            ..MessageFacts::PLAIN
         }
     }
 
@@ -73,11 +58,19 @@ impl Presentation for CausalMulticast {
         note: &Note,
         data: &mut JsonObject,
     ) -> Option<String> {
-        labels::describe_note(ctx, note, data, Quoting::Off)
+        labels::describe_note(ctx, note, data, Quoting::of(ctx))
     }
 
-    fn quoted_note_label(ctx: &Ctx, _kind: RecordKind, note: &Note) -> Option<String> {
-        labels::describe_note(ctx, note, &mut JsonObject::new(), Quoting::On)
+    fn note_facts(note: &Note) -> NoteFacts<'_> {
+        NoteFacts {
+            own_clock: Some((&note.before, &note.after)),
+            delivered_item: match &note.event {
+                EventKind::Delivered(message, _) => message.multicast_id(),
+                _ => None,
+            },
+            discards_item: matches!(note.event, EventKind::Received(_, ArrivalResult::Duplicate)),
+            ..NoteFacts::PLAIN
+        }
     }
 
     fn rule_for_event(

@@ -2,7 +2,9 @@
 
 use crate::scenarios;
 use lightcone_lab_common::peers;
-use lightcone_protocol::{Answers, OrderedRecords, RowSend, ScriptProfile};
+use lightcone_protocol::{
+    Answers, MeasureSpec, OperationHints, OrderedRecords, RowSend, ScriptExample, ScriptProfile,
+};
 use lightcone_spec::{
     ExerciseKind, ExerciseSettings, LabExercise, LabSpec, Operation, Param, ParamType, Rule, Switch,
 };
@@ -29,7 +31,8 @@ static SETUP: [Param; 3] = [
         "\"fifo\"",
         "Whether the reliable links keep each sender's messages in order, or let one overtake \
          another.",
-    ),
+    )
+    .textbook("\"unordered\""),
 ];
 
 static OPERATIONS: [Operation; 3] = [
@@ -155,31 +158,41 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.phrases = lightcone_lab_common::peers::PHRASES;
     profile.process_nouns = &[("process|node", "P")];
-    profile.textbook_settings = &[("links", "\"unordered\"")];
     profile.rows = Some(RowSend::ToAll);
     profile.message_names = &["Multicast", "Message"];
     profile.examples = &[
-        include_str!("../scripts/question.lightcone"),
-        include_str!("../scripts/overtaking.lightcone"),
-        include_str!("../scripts/concurrent.lightcone"),
+        ScriptExample {
+            text: include_str!("../scripts/question.lightcone"),
+            twin: Some("intro"),
+        },
+        ScriptExample {
+            text: include_str!("../scripts/overtaking.lightcone"),
+            twin: None,
+        },
+        ScriptExample {
+            text: include_str!("../scripts/concurrent.lightcone"),
+            twin: Some("either-order"),
+        },
     ];
-    profile.example_twins = &[Some("intro"), None, Some("either-order")];
-    profile.common_requests = &[
-        ("multicast", "multicast $payload"),
-        ("send", "send $payload $to"),
-        ("local", "local event"),
-    ];
+    profile.operations = const {
+        &[
+            OperationHints::new("multicast").in_menus("multicast $payload"),
+            OperationHints::new("send").in_menus("send $payload $to"),
+            OperationHints::new("local").in_menus("local event"),
+        ]
+    };
     profile.experiments = &[
         include_str!("../experiments/jitter.lightcone"),
         include_str!("../experiments/messages.lightcone"),
     ];
     profile.answers = Answers::Deliveries;
-    profile.measures = &[
-        ("hold-back-time", "Mean hold-back time", "ms"),
-        ("messages_held", "Messages held back", ""),
-        ("held_now", "Messages held back now", ""),
-    ];
-    profile.searched_settings = &[("processes", &["2", "4"])];
+    profile.measures = const {
+        &[
+            MeasureSpec::new("hold-back-time", "Mean hold-back time", "ms"),
+            MeasureSpec::new("messages_held", "Messages held back", ""),
+            MeasureSpec::new("held_now", "Messages held back now", ""),
+        ]
+    };
     profile.ordered_records = OrderedRecords::NONE;
     profile
 };

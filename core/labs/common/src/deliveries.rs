@@ -1,6 +1,6 @@
 //! Checks for labs that deliver application messages.
 //!
-//! [`Presentation::item_sent`] and [`Presentation::item_delivered`] identify each message by its
+//! [`Presentation::message_facts`] and [`Presentation::note_facts`] identify each message by its
 //! origin and a sequence number from 1.
 
 use super::number_set::NumberSet;
@@ -16,7 +16,7 @@ pub fn sent_message_id<P: Presentation>(
     record: &Record,
 ) -> Option<(NodeId, u64)> {
     (record.kind == RecordKind::Send)
-        .then(|| P::item_sent(cx.history.messages.at(record.message as usize)))?
+        .then(|| P::message_facts(cx.history.messages.at(record.message as usize)).item)?
 }
 
 /// The message that a record delivers.
@@ -24,7 +24,8 @@ pub fn delivered_message_id<P: Presentation>(
     cx: &CheckContext<'_, P>,
     record: &Record,
 ) -> Option<(NodeId, u64)> {
-    (record.kind == RecordKind::Deliver).then(|| P::item_delivered(cx.history.note(record)?))?
+    (record.kind == RecordKind::Deliver)
+        .then(|| P::note_facts(cx.history.note(record)?).delivered_item)?
 }
 
 /// A set of messages for each process, indexed by process and then by origin.

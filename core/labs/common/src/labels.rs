@@ -49,6 +49,14 @@ pub enum Quoting {
 }
 
 impl Quoting {
+    pub fn of<P: Protocol>(ctx: &Context<P>) -> Quoting {
+        if ctx.is_for_sentence {
+            Quoting::On
+        } else {
+            Quoting::Off
+        }
+    }
+
     /// The text, quoted if quoting is on.
     pub fn text(self, text: String) -> String {
         if self == Quoting::On {

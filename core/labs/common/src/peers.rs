@@ -80,7 +80,8 @@ pub const RECEIVER_HELP: &str = "The receiver, which may be the sender itself.";
 /// The parameters for group size and initial clocks. `clocks_help` is the help text of the second.
 pub const fn setup_params(clocks_help: &'static str) -> [Param; 2] {
     [
-        Param::int("processes", 1..=PROCESSES_MAX, "3", "Number of processes."),
+        Param::int("processes", 1..=PROCESSES_MAX, "3", "Number of processes.")
+            .searched(&["2", "4"]),
         Param::new("clocks", ParamType::Json, "{}", clocks_help),
     ]
 }

@@ -11,16 +11,16 @@ mod reasons;
 mod traffic;
 
 use crate::checks;
-use crate::protocol::{Ctx, LineContent, Mesi, Message, Note, Setup, Timer, bus, lost_state};
+use crate::protocol::{Ctx, LineContent, Mesi, Message, Note, Setup, bus, lost_state};
 use crate::spec::{script, workloads};
 use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, CrashDetector, DiagramHints, Extensions, LaneRequest, Meter, PastSearch, Presentation,
-    ProcessView, RuleCheck, ScriptProfile, TracePrefix, TrafficRequest,
+    BandFn, CrashDetector, DiagramHints, Extensions, LaneRequest, MessageFacts, Meter, PastSearch,
+    Presentation, ProcessView, RuleCheck, ScriptProfile, TracePrefix, TrafficRequest,
 };
-use lightcone_spec::{Sample, Value};
+use lightcone_spec::Value;
 use lightcone_trace::cards::Cards;
 use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::frame::{Field, Panel, StateMachine};
@@ -55,18 +55,18 @@ impl Presentation for Mesi {
         labels::describe_message(ctx, message, data)
     }
 
-    fn message_kind(message: &Message) -> &'static str {
-        match message {
-            Message::Request { .. } => "request",
-            Message::Snoop { .. } | Message::Update { .. } => "snoop",
-            Message::Answer { .. } => "answer",
-            Message::Grant { .. } => "grant",
-            Message::Done { .. } => "done",
+    fn message_facts(message: &Message) -> MessageFacts {
+        MessageFacts {
+            kind: match message {
+                Message::Request { .. } => "request",
+                Message::Snoop { .. } | Message::Update { .. } => "snoop",
+                Message::Answer { .. } => "answer",
+                Message::Grant { .. } => "grant",
+                Message::Done { .. } => "done",
+            },
+            name: Some(script::message_name(message)),
+            ..MessageFacts::PLAIN
         }
-    }
-
-    fn message_name(message: &Message) -> &'static str {
-        script::message_name(message)
     }
 
     fn message_payloads(_ctx: &Ctx, message: &Message) -> Vec<String> {
@@ -79,11 +79,7 @@ impl Presentation for Mesi {
         note: &Note,
         data: &mut JsonObject,
     ) -> Option<String> {
-        labels::describe_note(ctx, note, data, Quoting::Off)
-    }
-
-    fn quoted_note_label(ctx: &Ctx, _kind: RecordKind, note: &Note) -> Option<String> {
-        labels::describe_note(ctx, note, &mut JsonObject::new(), Quoting::On)
+        labels::describe_note(ctx, note, data, Quoting::of(ctx))
     }
 
     fn rule_for_event(
@@ -113,10 +109,6 @@ impl Presentation for Mesi {
 
     const BAND: Option<BandFn<Self>> = Some(|ctx, _, process| panels::band(ctx, process));
 
-    fn is_timeout(timer: Timer) -> bool {
-        !matches!(timer, Timer::Turn)
-    }
-
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
     }
@@ -142,10 +134,6 @@ impl Presentation for Mesi {
 
     fn checks(ctx: &Ctx) -> Vec<RuleCheck<Self>> {
         checks::all_checks(ctx)
-    }
-
-    fn samples(note: &Note) -> Vec<Sample> {
-        panels::charts::samples(note)
     }
 
     fn meter(ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {

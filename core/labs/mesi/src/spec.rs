@@ -10,7 +10,7 @@ use crate::scenarios::SCENARIOS;
 use lightcone_coherence::{SIZE_BYTES_MAX, SUPPLIERS, WRITE_POLICIES};
 use lightcone_spec::{
     DiagramStyle, ExerciseKind, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabExercise,
-    LabSpec, Operation, Param, ParamType, Rule, Switch, TimerSpec,
+    LabSpec, Meaning, Operation, Param, ParamType, Rule, Switch, TimerSpec,
 };
 use workloads::WORKLOADS;
 
@@ -29,7 +29,9 @@ const fn latency_param(
 }
 
 pub(super) static SETUP: [Param; 18] = [
-    Param::int("caches", CACHES_MIN..=CACHES_MAX, "3", "Number of caches."),
+    Param::int("caches", CACHES_MIN..=CACHES_MAX, "3", "Number of caches.")
+        .meaning(Meaning::Size)
+        .searched(&["2", "4"]),
     Param::new(
         "protocol",
         ParamType::Choice(&[
@@ -68,51 +70,63 @@ pub(super) static SETUP: [Param; 18] = [
         1..=64,
         "4",
         "Lines per cache in key mode (fully associative).",
-    ),
+    )
+    .stated()
+    .searched(&["1", "2"]),
     Param::int(
         "size",
         0..=SIZE_BYTES_MAX,
         "0",
         "Cache size in bytes for address mode; 0 selects key mode.",
-    ),
-    Param::int("ways", 1..=64, "2", "Lines per set in address mode."),
+    )
+    .stated()
+    .unit("bytes")
+    .searched(&["128", "256"]),
+    Param::int("ways", 1..=64, "2", "Lines per set in address mode.").stated(),
     Param::int(
         "line",
         1..=4_096,
         "64",
         "Line size in bytes in address mode.",
-    ),
+    )
+    .stated()
+    .unit("bytes"),
     Param::new(
         "decimal_addresses",
         ParamType::Bool,
         "false",
         "An address without 0x is decimal, as in a script that sets a size. Otherwise it is \
          hexadecimal.",
-    ),
+    )
+    .meaning(Meaning::ImpliedBy("size")),
     latency_param(
         "bus_ms",
         0,
         "1",
         "How long the bus takes to select a request and broadcast its address.",
-    ),
+    )
+    .searched(&["0", "10"]),
     latency_param(
         "memory_ms",
         0,
         "10",
         "How long memory takes to read or write a line.",
-    ),
+    )
+    .searched(&["0", "50"]),
     latency_param(
         "transfer_ms",
         0,
         "2",
         "How long a cache-to-cache transfer takes.",
-    ),
+    )
+    .searched(&["0", "20"]),
     latency_param(
         "retry_ms",
         1_000,
         "200",
         "How long to wait for a reply before retrying. Up to 50% jitter is added.",
-    ),
+    )
+    .searched(&["30"]),
     Param::new(
         "arbitration",
         ParamType::Choice(&["fifo", "round-robin", "fixed"]),
@@ -325,7 +339,9 @@ static TIMERS: [TimerSpec; 2] = [
         "turn",
         "The bus has finished its current phase: arbitration or data transfer.",
         "the bus settings",
-    ),
+    )
+    .shown_as("bus phase")
+    .not_timeout(),
 ];
 
 pub(super) static SPEC: LabSpec = LabSpec {

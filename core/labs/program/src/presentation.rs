@@ -19,8 +19,8 @@ use lightcone_base::format::shorten;
 use lightcone_base::json::{JsonObject, Payload, quote};
 use lightcone_base::random::in_range;
 use lightcone_protocol::{
-    BandFn, Context, Debugger, DiagramHints, DynamicRole, Extensions, MarkedRequests, Meter,
-    Narration, Presentation, ProcessView, ReplyStatus, TracePrefix, TrafficRequest,
+    BandFn, Context, DiagramHints, Extensions, MessageFacts, Meter, NoteFacts, Presentation,
+    ProcessView, ProgramHooks, ReplyStatus, TracePrefix, TrafficRequest,
 };
 use lightcone_spec::Value;
 use lightcone_trace::cards::Cards;
@@ -44,25 +44,36 @@ fn names_process(param: &str, source: &str) -> bool {
     PROCESS_PARAMETERS.contains(&param) || source.contains(&format!("send({param},"))
 }
 
+/// Only where marks depend on it, so that other saved runs and older feedback keep their traces.
+fn settles_despite_annotations(ctx: &Context<Python>) -> bool {
+    let lab = &ctx.setup.lab;
+    lab.recorded_verdict.map_or(lab.tests.is_some(), |verdict| {
+        verdict.settles_despite_annotations
+    })
+}
+
 impl Presentation for Python {
     const EXTENSIONS: Extensions<Self> = Extensions {
-        notes_progress: |note| note.is_progress,
-        settle_us_max: 60_000_000,
         recovery_us: |settings| settings.recovery_us(),
-        state_check: Some(|| Box::new(ProgramRuleCheck::default())),
-        source_line: |note| Some(note.line),
-        interrupt: |settings| Some(&settings.interrupt),
-        debugger: Some(Debugger {
+        program: Some(ProgramHooks {
+            settle_us_max: 60_000_000,
+            settles_despite_annotations,
+            can_lose_effects: crash_points::can_lose_effects,
+            state_check: || Box::new(ProgramRuleCheck::default()),
+            interrupt: |settings| &settings.interrupt,
             variables: debugger::variables,
             trace_last_handler: debugger::trace_last_handler,
+            handler_findings: debugger::handler_findings,
+            closing_sentence: views::closing_sentence,
         }),
+        has_role: |process, role| process.state.is_some_and(|state| state.role == Some(role)),
         ..Extensions::NONE
     };
 
     const BAND: Option<BandFn<Self>> = Some(|_, _, processes| processes.state?.band);
 
     fn describe_message(
-        _ctx: &Context<Self>,
+        ctx: &Context<Self>,
         message: &Rc<Message>,
         data: &mut JsonObject,
     ) -> String {
@@ -71,19 +82,22 @@ impl Presentation for Python {
             fields.raw(name, json);
         }
         data.text("kind", message.kind).raw("fields", &fields.end());
-        format_call(message.kind, &message.fields)
+        if ctx.is_for_sentence {
+            format_call_with_names(message.kind, &message.fields)
+        } else {
+            format_call(message.kind, &message.fields)
+        }
     }
 
-    fn quoted_label(_ctx: &Context<Self>, message: &Rc<Message>) -> Option<String> {
-        Some(format_call_with_names(message.kind, &message.fields))
+    fn message_facts(message: &Rc<Message>) -> MessageFacts {
+        MessageFacts {
+            kind: message.kind,
+            ..MessageFacts::PLAIN
+        }
     }
 
     fn reply_status(note: &Note) -> ReplyStatus {
         ReplyStatus::succeeded_if(!note.is_failure)
-    }
-
-    fn request_marks(note: &Note) -> &[(MarkedRequests, ReplyStatus)] {
-        &note.marks
     }
 
     fn meter(ctx: &Context<Self>) -> Option<Box<dyn Meter<Self>>> {
@@ -94,27 +108,12 @@ impl Presentation for Python {
         Some(Box::new(meter::ProgramMeter::new(description)))
     }
 
-    fn message_kind(message: &Rc<Message>) -> &'static str {
-        message.kind
-    }
-
     fn message_payloads(_ctx: &Context<Self>, message: &Rc<Message>) -> Vec<String> {
         let texts = |(name, json): &(String, String)| {
             let value: String = serde_json::from_str(json).unwrap_or_else(|_| json.clone());
             [format!("{name}={value}"), value]
         };
         message.fields.iter().flat_map(texts).collect()
-    }
-
-    fn processes_in_role(
-        _ctx: &Context<Self>,
-        processes: &[ProcessView<'_, Self>],
-        role: DynamicRole,
-    ) -> Vec<NodeId> {
-        (0..)
-            .zip(processes)
-            .filter_map(|(node, process)| (process.state?.role == Some(role)).then_some(node))
-            .collect()
     }
 
     fn describe_note(
@@ -147,6 +146,16 @@ impl Presentation for Python {
         })
     }
 
+    fn note_facts(note: &Note) -> NoteFacts<'_> {
+        NoteFacts {
+            narration: note.narration.as_deref(),
+            request_marks: &note.marks,
+            is_progress: note.is_progress,
+            source_line: Some(note.line),
+            ..NoteFacts::PLAIN
+        }
+    }
+
     fn rule_for_event(
         ctx: &Context<Self>,
         kind: RecordKind,
@@ -173,23 +182,6 @@ impl Presentation for Python {
             shorten(code, VALUE_CHARS_MAX)
         );
         Some((sentence, ""))
-    }
-
-    fn can_lose_effects(
-        ctx: &Context<Self>,
-        process: &ProcessView<'_, Self>,
-        pending: &[RecordKind],
-    ) -> bool {
-        crash_points::can_lose_effects(ctx, process, pending)
-    }
-
-    /// Only where marks depend on it, so that other saved runs and older feedback keep their
-    /// traces.
-    fn settles_despite_annotations(ctx: &Context<Self>) -> bool {
-        let lab = &ctx.setup.lab;
-        lab.recorded_verdict.map_or(lab.tests.is_some(), |verdict| {
-            verdict.settles_despite_annotations
-        })
     }
 
     fn fields(ctx: &Context<Self>, _me: NodeId, process: &ProcessView<'_, Self>) -> Vec<Field> {
@@ -226,21 +218,6 @@ impl Presentation for Python {
         turn: usize,
     ) -> Option<Vec<TrafficRequest>> {
         traffic::pattern(ctx, running, turn)
-    }
-
-    fn narration(note: &Note) -> Option<&Narration> {
-        note.narration.as_deref()
-    }
-
-    fn closing_sentence(
-        prefix: &TracePrefix<'_, Self>,
-        processes: &[ProcessView<'_, Self>],
-    ) -> Option<String> {
-        views::closing_sentence(prefix, processes)
-    }
-
-    fn handler_findings(ctx: &Context<Self>, process: &ProcessView<'_, Self>) -> Vec<String> {
-        debugger::handler_findings(ctx, process)
     }
 
     /// Picks among the values that the program itself uses, since nothing else says what a

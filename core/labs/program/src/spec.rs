@@ -13,8 +13,8 @@ use lightcone_base::format::capitalised;
 use lightcone_base::json::{JsonObject, JsonValue, quote};
 use lightcone_scenario::{FORMAT, PROGRAM_KEY, TESTS_KEY, UNTIL_US_DEFAULT};
 use lightcone_spec::{
-    BuiltinScenario, DiagramStyle, DisabledScenario, LabSpec, Operation, Param, ParamType, Program,
-    Rule, RuleKind, ScreenHints, Switch, TIME_US_MAX, TimerSpec,
+    BuiltinScenario, DiagramStyle, DisabledScenario, LabSpec, Meaning, Operation, Param, ParamType,
+    Program, Rule, RuleKind, ScreenHints, Switch, TIME_US_MAX, TimerSpec,
 };
 use std::collections::BTreeSet;
 use std::sync::{Mutex, PoisonError};
@@ -25,12 +25,11 @@ pub const VARIABLES_VIEW: &str = "Variables";
 pub(crate) const OUTPUT_VIEW: &str = "Output";
 
 /// Its default is the program's `PROCESSES`.
-pub(crate) const PROCESSES_SETTING: Param = Param {
-    name: "processes",
-    takes: ParamType::Json,
-    default: None,
-    says: "A number, a list of names or ids, or roles with counts.",
-};
+pub(crate) const PROCESSES_SETTING: Param = Param::required(
+    "processes",
+    ParamType::Json,
+    "A number, a list of names or ids, or roles with counts.",
+);
 
 /// The specification before a program is loaded.
 pub(crate) static SPEC: LabSpec = LabSpec {
@@ -54,12 +53,12 @@ pub(crate) const LINEARIZABLE: &str = "linearizable";
 pub(crate) const OTHER_TIMER: &str = "timer";
 
 /// The display setting that names the variable which is drawn as the band.
-pub(crate) const BAND_SETTING: Param = Param {
-    name: "band_variable",
-    takes: ParamType::Text { max_bytes: 200 },
-    default: Some("\"state\""),
-    says: "The variable that is drawn along each lane. It does not affect the run.",
-};
+pub(crate) const BAND_SETTING: Param = Param::new(
+    "band_variable",
+    ParamType::Text { max_bytes: 200 },
+    "\"state\"",
+    "The variable that is drawn along each lane. It does not affect the run.",
+);
 
 /// Leaks each distinct text once.
 pub(crate) fn intern(text: &str) -> &'static str {
@@ -190,10 +189,11 @@ pub(crate) fn build_spec(
 /// The program's own settings come first. Each hides the built-in one of its name.
 fn build_settings(description: &'static Description) -> &'static [Param] {
     let with_default = |param: Param, json| build_param(param.name, Some(json), param.says);
-    let processes = description
-        .default_processes
-        .as_deref()
-        .map(|json| with_default(PROCESSES_SETTING, json));
+    let processes = description.default_processes.as_deref().map(|json| Param {
+        // Names and roles cannot grow.
+        meaning: json.parse::<u32>().is_ok().then_some(Meaning::Size),
+        ..with_default(PROCESSES_SETTING, json)
+    });
     let clocks = description
         .default_clocks
         .as_deref()
@@ -226,10 +226,10 @@ fn build_param(name: &'static str, default: Option<&'static str>, help: &'static
     // a payload.
     let fits = |json| JsonValue::parse(json).and_then(|doc| doc.payload()).is_ok();
     Param {
-        name,
-        takes: param_type,
         default: default.map(|json| if fits(json) { json } else { "\"…\"" }),
-        says: help,
+        // A program's own setting is no size, whatever its name.
+        meaning: None,
+        ..Param::required(name, param_type, help)
     }
 }
 

@@ -12,19 +12,20 @@ mod traffic;
 use crate::checks;
 use crate::protocol::note::ReplyNote;
 use crate::protocol::note::{DeliveryState, MoveReason};
-use crate::protocol::{Ctx, Message, Note, Queue, Timer};
+use crate::protocol::{Ctx, Message, Note, Queue};
 use crate::spec::{script, situations};
 use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, DiagramHints, LaneRequest, Meter, PastSearch, Presentation, ProcessView, ReplyStatus,
-    RuleCheck, ScriptProfile, Situation, TimingAdvice, TracePrefix, TrafficRequest,
+    BandFn, DiagramHints, Extensions, LaneRequest, MessageFacts, Meter, NoteFacts, PastSearch,
+    Presentation, ProcessView, ReplyStatus, RuleCheck, ScriptProfile, Situation, TracePrefix,
+    TrafficRequest,
 };
-use lightcone_spec::{LinkSettings, Sample, Value};
+use lightcone_spec::Value;
 use lightcone_trace::cards::Cards;
 use lightcone_trace::explanation::{Explanation, Question};
-use lightcone_trace::frame::{Badge, Field, Panel, RingDetails};
+use lightcone_trace::frame::{Field, Panel, RingDetails};
 use lightcone_trace::{NodeId, RecordKind};
 
 /// Highest message number in a random acknowledgement.
@@ -33,20 +34,35 @@ const RANDOM_ID_MAX: u64 = 6;
 /// Queue names for random requests. There are few, so that requests share queues.
 pub(crate) const RANDOM_QUEUE_NAMES: [&str; 3] = ["orders", "mail", "jobs"];
 
+fn setup_warnings(ctx: &Ctx) -> Vec<String> {
+    ctx.setup
+        .positions
+        .as_ref()
+        .map(|positions| positions.warnings.clone())
+        .unwrap_or_default()
+}
+
 impl Presentation for Queue {
+    const EXTENSIONS: Extensions<Self> = Extensions {
+        badges: panels::badges,
+        timing_advice: |ctx, link| Some(panels::timing::timing_advice(&ctx.setup, link)),
+        setup_warnings,
+        ..Extensions::NONE
+    };
+
     const SCRIPT_PROFILE: ScriptProfile = script::PROFILE;
 
     fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
-        labels::describe_message(ctx, message, data, Quoting::Off)
+        labels::describe_message(ctx, message, data, Quoting::of(ctx))
     }
 
-    fn quoted_label(ctx: &Ctx, message: &Message) -> Option<String> {
-        Some(labels::describe_message(
-            ctx,
-            message,
-            &mut JsonObject::new(),
-            Quoting::On,
-        ))
+    fn message_facts(message: &Message) -> MessageFacts {
+        MessageFacts {
+            kind: labels::message_kind(message),
+            name: Some(script::message_name(message)),
+            is_delivery: script::message_name(message) == script::DELIVERY_MESSAGE,
+            ..MessageFacts::PLAIN
+        }
     }
 
     fn reply_status(note: &Note) -> ReplyStatus {
@@ -68,14 +84,6 @@ impl Presentation for Queue {
         }
     }
 
-    fn message_kind(message: &Message) -> &'static str {
-        labels::message_kind(message)
-    }
-
-    fn message_name(message: &Message) -> &'static str {
-        script::message_name(message)
-    }
-
     fn message_payloads(_ctx: &Ctx, message: &Message) -> Vec<String> {
         script::message_payloads(message)
     }
@@ -86,11 +94,22 @@ impl Presentation for Queue {
         note: &Note,
         data: &mut JsonObject,
     ) -> Option<String> {
-        labels::describe_note(ctx, note, data, Quoting::Off)
+        labels::describe_note(ctx, note, data, Quoting::of(ctx))
     }
 
-    fn quoted_note_label(ctx: &Ctx, _kind: RecordKind, note: &Note) -> Option<String> {
-        labels::describe_note(ctx, note, &mut JsonObject::new(), Quoting::On)
+    fn note_facts(note: &Note) -> NoteFacts<'_> {
+        NoteFacts {
+            milestone: match note {
+                Note::Moved(transition) if matches!(transition.to, DeliveryState::Dead) => {
+                    Some("dead letter")
+                }
+                Note::Moved(transition) if matches!(transition.reason, MoveReason::Expired) => {
+                    Some("visibility timeout expired")
+                }
+                _ => None,
+            },
+            ..NoteFacts::PLAIN
+        }
     }
 
     fn rule_for_event(
@@ -100,23 +119,6 @@ impl Presentation for Queue {
         note: &Note,
     ) -> Option<(String, &'static str)> {
         reasons::rule_for_event(ctx, kind, node, note)
-    }
-
-    /// The event's label, if it is a milestone.
-    fn milestone(note: &Note) -> Option<&'static str> {
-        match note {
-            Note::Moved(transition) if matches!(transition.to, DeliveryState::Dead) => {
-                Some("dead letter")
-            }
-            Note::Moved(transition) if matches!(transition.reason, MoveReason::Expired) => {
-                Some("visibility timeout expired")
-            }
-            _ => None,
-        }
-    }
-
-    fn samples(note: &Note) -> Vec<Sample> {
-        panels::charts::samples(note)
     }
 
     fn explain_event(past: &PastSearch<'_, Self>) -> Option<Explanation> {
@@ -136,17 +138,6 @@ impl Presentation for Queue {
     }
 
     const BAND: Option<BandFn<Self>> = Some(panels::band);
-
-    fn badges(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<(NodeId, Vec<Badge>)> {
-        panels::badges(ctx, processes)
-    }
-
-    fn is_timeout(timer: Timer) -> bool {
-        !matches!(
-            timer,
-            Timer::Heartbeat | Timer::Disk | Timer::Work | Timer::Delay
-        )
-    }
 
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
@@ -209,18 +200,6 @@ impl Presentation for Queue {
 
     fn situations(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<Situation> {
         situations::situations(ctx, processes)
-    }
-
-    fn setup_warnings(ctx: &Ctx) -> Vec<String> {
-        ctx.setup
-            .positions
-            .as_ref()
-            .map(|positions| positions.warnings.clone())
-            .unwrap_or_default()
-    }
-
-    fn timing_advice(ctx: &Ctx, link: LinkSettings) -> Option<TimingAdvice> {
-        Some(panels::timing::timing_advice(&ctx.setup, link))
     }
 
     fn checks(ctx: &Ctx) -> Vec<RuleCheck<Self>> {

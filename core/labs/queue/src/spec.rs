@@ -6,9 +6,9 @@ pub(crate) mod situations;
 use crate::presentation::panels::charts::SERIES;
 use crate::scenarios::SCENARIOS;
 use lightcone_spec::{
-    DiagramStyle, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabSpec, NodeSelection,
-    Operation, Param, ParamType, Rule, Switch, TimerSpec, WorkloadPreset, WorkloadSettings,
-    WorkloadSpec,
+    DiagramStyle, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabSpec, Meaning,
+    NodeSelection, Operation, Param, ParamType, Rule, Switch, TimerSpec, WorkloadPreset,
+    WorkloadSettings, WorkloadSpec,
 };
 
 /// More brokers would be hard to tell apart on the ring.
@@ -29,15 +29,22 @@ pub(super) const NAME_BYTES_MAX: usize = 100;
 const RING_SIZE_MAX: u64 = 1 << 32;
 
 pub(super) static SETUP: [Param; 20] = [
-    Param::int("brokers", 1..=BROKERS_MAX, "3", "Number of brokers."),
-    Param::int("producers", 1..=CLIENTS_MAX, "1", "Number of producers."),
-    Param::int("consumers", 1..=CLIENTS_MAX, "2", "Number of consumers."),
+    Param::int("brokers", 1..=BROKERS_MAX, "3", "Number of brokers.")
+        .meaning(Meaning::Size)
+        .searched(&["2", "4"]),
+    Param::int("producers", 1..=CLIENTS_MAX, "1", "Number of producers.")
+        .meaning(Meaning::Size)
+        .searched(&["1"]),
+    Param::int("consumers", 1..=CLIENTS_MAX, "2", "Number of consumers.")
+        .meaning(Meaning::Size)
+        .searched(&["1", "3"]),
     Param::int(
         "members",
         0..=BROKERS_MAX,
         "0",
         "Number of brokers initially on the ring; 0 means all.",
-    ),
+    )
+    .searched(&["2"]),
     Param::int(
         "virtual_nodes",
         1..=VIRTUAL_NODES_MAX,
@@ -49,7 +56,9 @@ pub(super) static SETUP: [Param; 20] = [
         1..=BROKERS_MAX,
         "2",
         "Copies of each message, at most one per broker.",
-    ),
+    )
+    .stated()
+    .searched(&["1", "3"]),
     Param::new(
         "acks",
         ParamType::Choice(&["all", "leader"]),
@@ -68,25 +77,34 @@ pub(super) static SETUP: [Param; 20] = [
         1_000..=TIMEOUT_US_MAX,
         "300",
         "How long a delivered message is invisible to others.",
-    ),
+    )
+    .stated()
+    .searched(&["20", "100", "1000"]),
     Param::int(
         "max_receives",
         0..=1_000,
         "3",
         "Number of deliveries before a message moves to the dead-letter queue; 0 means no limit.",
-    ),
+    )
+    .stated()
+    .searched(&["0", "1", "2"]),
     Param::millis(
         "process_ms",
         0..=TIMEOUT_US_MAX,
         "40",
         "How long a consumer takes to process a message.",
-    ),
+    )
+    .searched(&["0", "200"]),
     Param::new(
         "auto_ack",
         ParamType::Bool,
         "true",
         "Consumers automatically acknowledge processed messages.",
-    ),
+    )
+    .meaning(Meaning::Automates {
+        operation: "ack",
+        label: "Acknowledge automatically",
+    }),
     Param::new(
         "late_ack",
         ParamType::Choice(&["accept", "refuse"]),
@@ -100,19 +118,23 @@ pub(super) static SETUP: [Param; 20] = [
         1..=PERIOD_US_MAX,
         "5",
         "How long a write to disk takes.",
-    ),
+    )
+    .meaning(Meaning::DiskTime)
+    .searched(&["1", "40", "200"]),
     Param::millis(
         "heartbeat_ms",
         1_000..=PERIOD_US_MAX,
         "100",
         "Interval between a broker's heartbeats.",
-    ),
+    )
+    .searched(&["30"]),
     Param::millis(
         "suspect_ms",
         2_000..=SUSPECT_US_MAX,
         "350",
         "How long a broker can be silent before it is suspected.",
-    ),
+    )
+    .searched(&["150"]),
     Param::millis(
         "retry_ms",
         1_000..=PERIOD_US_MAX,
@@ -126,7 +148,9 @@ pub(super) static SETUP: [Param; 20] = [
         "Kafka's min.insync.replicas: with fewer unsuspected replicas, new messages are not \
          delivered, and with acks set to “all” they are refused. With 0, only the confirmation \
          waits, for all replicas.",
-    ),
+    )
+    .stated()
+    .searched(&["1", "2"]),
     Param::int(
         "ring_size",
         0..=RING_SIZE_MAX,
@@ -495,12 +519,15 @@ static TIMERS: [TimerSpec; 7] = [
         "The broker sends heartbeats, checks which brokers have been silent for too long, and \
          retries unanswered requests.",
         "failure detection by heartbeats",
-    ),
+    )
+    .not_timeout(),
     TimerSpec::new(
         "disk",
         "The disk write has finished. Only now is it safe to confirm that the data is stored.",
         "write-ahead logging",
-    ),
+    )
+    .shown_as("disk write")
+    .not_timeout(),
     TimerSpec::new(
         "visibility",
         "No acknowledgement arrived within the visibility timeout. The message may or may not \
@@ -518,12 +545,16 @@ static TIMERS: [TimerSpec; 7] = [
         "The consumer has finished processing and can now acknowledge the message. If it had \
          crashed earlier, the message would have been redelivered.",
         "at-least-once delivery",
-    ),
+    )
+    .shown_as("processing")
+    .not_timeout(),
     TimerSpec::new(
         "delay",
         "A message's delay has ended, so it can now be delivered.",
         "Amazon SQS, message timers",
-    ),
+    )
+    .shown_as("delivery delay")
+    .not_timeout(),
     TimerSpec::new(
         "resend",
         "No reply has arrived, so the consumer sends its request again.",

@@ -21,14 +21,14 @@ use crate::spec::{script, situations};
 use lightcone_base::json::{JsonObject, Payload};
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, DiagramHints, DynamicRole, Extensions, LaneRequest, Meter, PastSearch, Presentation,
-    ProcessView, ReplyStatus, RuleCheck, ScriptProfile, Situation, TimingAdvice, TracePrefix,
+    BandFn, DiagramHints, Extensions, LaneRequest, MessageFacts, Meter, NoteFacts, PastSearch,
+    Presentation, ProcessView, ReplyStatus, RuleCheck, ScriptProfile, Situation, TracePrefix,
     TrafficRequest,
 };
-use lightcone_spec::{LinkSettings, Value};
+use lightcone_spec::Value;
 use lightcone_trace::cards::Cards;
 use lightcone_trace::explanation::{Explanation, Question};
-use lightcone_trace::frame::{Badge, Ballot, Field, Panel};
+use lightcone_trace::frame::{Ballot, Field, Panel};
 use lightcone_trace::{NodeId, RecordKind};
 
 /// Lock names for random requests. There are few, so that requests conflict.
@@ -54,14 +54,29 @@ fn ballot(message: &Message) -> Option<Ballot> {
     }
 }
 
+fn setup_warnings(ctx: &Ctx) -> Vec<String> {
+    let voters = Log::default().config_at(ctx, 0).voters.count_ones() as usize;
+    let election = setup::initial_state::impossible_election(&ctx.setup.initial_states[..voters]);
+    let lease = (ctx.setup.lease_us < 4 * ctx.setup.heartbeat_us).then(|| {
+        "A renewal waits for the next heartbeat and two round trips, so a lease shorter than \
+             four heartbeats can expire without any fault."
+            .into()
+    });
+    election.into_iter().chain(lease).collect()
+}
+
 impl Presentation for RaftLock {
     const SCRIPT_PROFILE: ScriptProfile = script::PROFILE;
 
     const EXTENSIONS: Extensions<Self> = Extensions {
-        ballot,
         is_progress,
         // A leader looks at its deadlines once per heartbeat, for the start and the end of a wait.
         recovery_us: |setup| setup.lock_wait_timeout_us + 3 * setup.heartbeat_us,
+        routine_period_us: Some(routine::period_us),
+        has_role: script::has_role,
+        badges: panels::badges::badges,
+        timing_advice: |ctx, link| Some(situations::timing_advice(&ctx.setup, link)),
+        setup_warnings,
         ..Extensions::NONE
     };
 
@@ -117,6 +132,15 @@ impl Presentation for RaftLock {
         labels::describe_message(ctx, message, data)
     }
 
+    fn message_facts(message: &Message) -> MessageFacts {
+        MessageFacts {
+            kind: labels::message_kind(message),
+            name: Some(script::message_name(message)),
+            ballot: ballot(message),
+            ..MessageFacts::PLAIN
+        }
+    }
+
     fn reply_status(note: &Note) -> ReplyStatus {
         ReplyStatus::succeeded_if(match note {
             Note::Replied(reply) => !matches!(
@@ -135,38 +159,8 @@ impl Presentation for RaftLock {
         })
     }
 
-    fn routine_period_us(
-        ctx: &Ctx,
-        processes: &[ProcessView<'_, Self>],
-        timers: &[Self::Timer],
-        now_us: u64,
-        delay_us_max: u64,
-    ) -> Option<u64> {
-        routine::period_us(ctx, processes, timers, now_us, delay_us_max)
-    }
-
-    fn message_kind(message: &Message) -> &'static str {
-        labels::message_kind(message)
-    }
-
-    fn message_name(message: &Message) -> &'static str {
-        script::message_name(message)
-    }
-
     fn message_payloads(_ctx: &Ctx, message: &Message) -> Vec<String> {
         script::message_payloads(message)
-    }
-
-    fn processes_in_role(
-        _ctx: &Ctx,
-        processes: &[ProcessView<'_, Self>],
-        role: DynamicRole,
-    ) -> Vec<NodeId> {
-        (0..)
-            .zip(processes)
-            .filter(|(_, process)| script::has_role(process, role))
-            .map(|(node, _)| node)
-            .collect()
     }
 
     fn describe_note(
@@ -176,6 +170,30 @@ impl Presentation for RaftLock {
         data: &mut JsonObject,
     ) -> Option<String> {
         labels::describe_note(ctx, note, data)
+    }
+
+    fn note_facts(note: &Note) -> NoteFacts<'_> {
+        NoteFacts {
+            milestone: match note {
+                Note::Applied(applied) if !applied.cycles.is_empty() => Some("deadlock"),
+                Note::Believes(note) if matches!(note.change, LockChange::LeaseExpired { .. }) => {
+                    Some("lease expired")
+                }
+                Note::Served(served)
+                    if matches!(
+                        **served,
+                        ServerReplyNote::Members {
+                            result: ReconfigureResult::Done,
+                            ..
+                        }
+                    ) =>
+                {
+                    Some("membership changed")
+                }
+                _ => None,
+            },
+            ..NoteFacts::PLAIN
+        }
     }
 
     fn rule_for_event(
@@ -205,14 +223,6 @@ impl Presentation for RaftLock {
 
     const BAND: Option<BandFn<Self>> = Some(panels::band);
 
-    fn badges(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<(NodeId, Vec<Badge>)> {
-        panels::badges::badges(ctx, processes)
-    }
-
-    fn is_timeout(timer: Timer) -> bool {
-        !matches!(timer, Timer::Heartbeat | Timer::KeepAlive | Timer::Hold)
-    }
-
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
     }
@@ -233,48 +243,8 @@ impl Presentation for RaftLock {
         situations::situations(ctx, processes)
     }
 
-    fn setup_warnings(ctx: &Ctx) -> Vec<String> {
-        let voters = Log::default().config_at(ctx, 0).voters.count_ones() as usize;
-        let election =
-            setup::initial_state::impossible_election(&ctx.setup.initial_states[..voters]);
-        let lease = (ctx.setup.lease_us < 4 * ctx.setup.heartbeat_us).then(|| {
-            "A renewal waits for the next heartbeat and two round trips, so a lease shorter than \
-             four heartbeats can expire without any fault."
-                .into()
-        });
-        election.into_iter().chain(lease).collect()
-    }
-
-    fn timing_advice(ctx: &Ctx, link: LinkSettings) -> Option<TimingAdvice> {
-        Some(situations::timing_advice(&ctx.setup, link))
-    }
-
-    const PROCESS_LIST_ARGS: &[&str] = &["voters"];
-
     fn checks(ctx: &Ctx) -> Vec<RuleCheck<Self>> {
         checks::rule_checks(ctx)
-    }
-
-    /// The milestone's name, if this event is one that users may want to jump to.
-    fn milestone(note: &Note) -> Option<&'static str> {
-        match note {
-            Note::Applied(applied) if !applied.cycles.is_empty() => Some("deadlock"),
-            Note::Believes(note) if matches!(note.change, LockChange::LeaseExpired { .. }) => {
-                Some("lease expired")
-            }
-            Note::Served(served)
-                if matches!(
-                    **served,
-                    ServerReplyNote::Members {
-                        result: ReconfigureResult::Done,
-                        ..
-                    }
-                ) =>
-            {
-                Some("membership changed")
-            }
-            _ => None,
-        }
     }
 
     fn meter(ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {

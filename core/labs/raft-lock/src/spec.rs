@@ -8,7 +8,7 @@ use crate::protocol::SERVERS_MAX;
 use crate::scenarios::SCENARIOS;
 use lightcone_spec::{
     DiagramStyle, ExerciseKind, ExerciseSettings, HttpKey, HttpRoute, HttpTarget, LabExercise,
-    LabSpec, NodeSelection, Operation, Param, ParamType, Phases, Rule, Switch, TimerSpec,
+    LabSpec, Meaning, NodeSelection, Operation, Param, ParamType, Phases, Rule, Switch, TimerSpec,
     WorkloadPreset, WorkloadSettings, WorkloadSpec,
 };
 
@@ -36,8 +36,8 @@ const fn millis_param(
 }
 
 pub(super) static SETTINGS: [Param; 22] = [
-    Param::int("servers", 1..=SERVERS_MAX as u64, "5", "Number of servers."),
-    Param::int("clients", 1..=CLIENTS_MAX, "3", "Number of clients."),
+    Param::int("servers", 1..=SERVERS_MAX as u64, "5", "Number of servers.").meaning(Meaning::Size).searched(&["2", "3", "3", "3", "4"]),
+    Param::int("clients", 1..=CLIENTS_MAX, "3", "Number of clients.").meaning(Meaning::Size).searched(&["1", "2", "4"]),
     millis_param(
         "heartbeat_ms",
         PERIOD_US_MAX,
@@ -52,27 +52,27 @@ pub(super) static SETTINGS: [Param; 22] = [
         },
         "[150, 300]",
         "Each election timeout is picked at random from this range (§5.2).",
-    ),
+    ).meaning(Meaning::ElectionTimeout),
     Param::new(
         "prevote",
         ParamType::Bool,
         "true",
         "Check for support before starting a new term (thesis 9.6).",
-    ),
+    ).textbook("false"),
     Param::new(
         "check_quorum",
         ParamType::Bool,
         "true",
         "A leader steps down unless a majority replies. A server that recently heard from a \
          leader refuses to vote (thesis 6.2, 4.2.3).",
-    ),
+    ).textbook("false"),
     Param::new(
         "stay_candidate",
         ParamType::Bool,
         "false",
         "A candidate that a majority refuses stays a candidate, as in the paper (§5.2). Otherwise \
          it becomes a follower at once.",
-    ),
+    ).textbook("true"),
     Param::new(
         "noop",
         ParamType::Bool,
@@ -85,19 +85,22 @@ pub(super) static SETTINGS: [Param; 22] = [
         0..=1_000,
         "0",
         "Maximum entries per append; 0 means no limit.",
-    ),
+    )
+        // With fewer, a removed server can depose every leader before the removal is replicated,
+        // unless CheckQuorum prevents it (thesis 4.2.3).
+.searched(&["8"]),
     Param::int(
         "snapshot_every",
         0..=100_000,
         "0",
         "Applied entries between snapshots (§7); 0 means no snapshots.",
-    ),
+    ).searched(&["2", "5"]),
     millis_param(
         "lease_ms",
         DURATION_US_MAX,
         "2000",
         "A client loses its locks if the leader does not hear from it for this long.",
-    ),
+    ).stated().searched(&["400", "700", "1000"]),
     Param::new(
         "deadlock",
         ParamType::Choice(&["detect", "wait-die", "wound-wait", "timeout"]),
@@ -118,13 +121,13 @@ pub(super) static SETTINGS: [Param; 22] = [
         WAIT_US_MAX,
         "800",
         "With `timeout`: a transaction is aborted after waiting this long.",
-    ),
+    ).searched(&["100", "300"]),
     millis_param(
         "retry_ms",
         PERIOD_US_MAX,
         "200",
         "A client retries after 1 to 1.5 times this interval.",
-    ),
+    ).searched(&["80"]),
     Param::new(
         "release",
         ParamType::Choice(&["all", "one"]),
@@ -138,34 +141,34 @@ pub(super) static SETTINGS: [Param; 22] = [
         "{}",
         "Each server's initial currentTerm, such as {\"S1\": 4}. The default is the highest term \
          in any log.",
-    ),
+    ).meaning(Meaning::InitialState),
     Param::new(
         "votes",
         ParamType::Json,
         "{}",
         "Each server's initial votedFor, such as {\"S1\": \"S3\"}.",
-    ),
+    ).meaning(Meaning::InitialState),
     Param::new(
         "commits",
         ParamType::Json,
         "{}",
         "Each server's initial commitIndex, such as {\"S1\": 2}. A majority must have every \
          committed entry. If it got there only in a later term, as in Figure 8, it can still be lost.",
-    ),
+    ).meaning(Meaning::InitialState),
     Param::new(
         "logs",
         ParamType::Json,
         "{}",
         "Each server's initial log as a list of terms, such as {\"S1\": [1, 1, 4]}. Use it to \
          recreate examples like Figure 7.",
-    ),
+    ).meaning(Meaning::InitialState),
     Param::int(
         "voters",
         0..=SERVERS_MAX as u64,
         "0",
         "At most this many servers, starting with S1, form the initial cluster; 0 means all. The \
          others can be added later.",
-    ),
+    ).searched(&["2", "3"]),
     Param::new(
         "membership",
         ParamType::Choice(&["joint", "single"]),
@@ -244,7 +247,8 @@ static RECONFIGURE_ARGS: [Param; 1] = [Param::new(
     ParamType::Json,
     "[\"S1\", \"S2\", \"S3\"]",
     "The new set of voters. Unlisted voters are removed; unlisted learners remain.",
-)];
+)
+.meaning(Meaning::ProcessList)];
 
 static OPERATIONS: [Operation; 10] = [
     Operation {
@@ -665,19 +669,22 @@ static TIMERS: [TimerSpec; 9] = [
         "The leader contacts every follower at least this often, even with no new entries. \
          Otherwise their election timers would expire.",
         "§5.2",
-    ),
+    )
+    .not_timeout(),
     TimerSpec::new(
         "quorum",
         "The leader counts the servers that replied within an election timeout. Without a \
          majority it steps down, because the others may have elected a new leader.",
         "Ongaro 2014, §6.2",
-    ),
+    )
+    .shown_as("quorum check"),
     TimerSpec::new(
         "transfer",
         "The target of the transfer was not elected within an election timeout, so the leader \
          cancels the transfer.",
         "Ongaro 2014, §3.10",
-    ),
+    )
+    .shown_as("leadership transfer"),
     TimerSpec::new(
         "retry",
         "No reply has arrived. The client cannot tell whether the request or the reply was lost. \
@@ -688,7 +695,9 @@ static TIMERS: [TimerSpec; 9] = [
         "keepalive",
         "The client renews its lease well before it expires.",
         "Gray & Cheriton 1989, leases",
-    ),
+    )
+    .shown_as("lease renewal")
+    .not_timeout(),
     TimerSpec::new(
         "lease",
         "According to the client's own clock, its lease may have expired. It must stop using its \
@@ -699,13 +708,16 @@ static TIMERS: [TimerSpec; 9] = [
         "hold",
         "The client has finished the work that required the locks.",
         "the for_ms argument of work",
-    ),
+    )
+    .shown_as("lock release")
+    .not_timeout(),
     TimerSpec::new(
         "catchup",
         "A learner has not caught up within ten election timeouts, so the leader cancels the \
          change.",
         "Ongaro 2014, §4.2.1",
-    ),
+    )
+    .shown_as("catch-up"),
 ];
 
 const LOAD: WorkloadPreset = WorkloadPreset {

@@ -15,8 +15,8 @@ use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, DiagramHints, LaneRequest, PastSearch, Presentation, ProcessView, RuleCheck,
-    ScriptProfile, TracePrefix, TrafficRequest,
+    BandFn, DiagramHints, LaneRequest, MessageFacts, NoteFacts, PastSearch, Presentation,
+    ProcessView, RuleCheck, ScriptProfile, TracePrefix, TrafficRequest,
 };
 use lightcone_spec::Value;
 use lightcone_trace::cards::Cards;
@@ -36,53 +36,29 @@ impl Presentation for TotalOrder {
         (param == "payload").then(|| Value::Json(account::random_payload(bits)))
     }
 
-    fn message_kind(message: &Message) -> &'static str {
-        match message {
-            Message::Multicast(_) => "multicast",
-            Message::Ack { .. } => "acknowledgement",
-            Message::Plain { .. } => "plain message",
-            Message::Order { .. } => "order message",
-        }
-    }
-
     fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
-        labels::describe_message(ctx, message, data, Quoting::Off)
+        labels::describe_message(ctx, message, data, Quoting::of(ctx))
     }
 
-    fn quoted_label(ctx: &Ctx, message: &Message) -> Option<String> {
-        Some(labels::describe_message(
-            ctx,
-            message,
-            &mut JsonObject::new(),
-            Quoting::On,
-        ))
-    }
-
-    fn own_clock(note: &Note) -> Option<(&[u32], &[u32])> {
-        let (before, after) = note.clock();
-        Some((std::slice::from_ref(before), std::slice::from_ref(after)))
-    }
-
-    fn item_sent(message: &Message) -> Option<(NodeId, u64)> {
-        match message {
-            Message::Multicast(message) => Some((message.origin, message.seq.into())),
-            Message::Ack { .. } | Message::Plain { .. } | Message::Order { .. } => None,
-        }
-    }
-
-    fn item_delivered(note: &Note) -> Option<(NodeId, u64)> {
-        match note {
-            Note::Deliver { message, .. } => Some((message.origin, message.seq.into())),
-            _ => None,
-        }
-    }
-
-    fn message_name(message: &Message) -> &'static str {
-        match message {
-            Message::Multicast(_) => "Multicast",
-            Message::Ack { .. } => "Ack",
-            Message::Order { .. } => "Order",
-            Message::Plain { .. } => "Message",
+    fn message_facts(message: &Message) -> MessageFacts {
+        MessageFacts {
+            kind: match message {
+                Message::Multicast(_) => "multicast",
+                Message::Ack { .. } => "acknowledgement",
+                Message::Plain { .. } => "plain message",
+                Message::Order { .. } => "order message",
+            },
+            name: Some(match message {
+                Message::Multicast(_) => "Multicast",
+                Message::Ack { .. } => "Ack",
+                Message::Order { .. } => "Order",
+                Message::Plain { .. } => "Message",
+            }),
+            item: match message {
+                Message::Multicast(message) => Some((message.origin, message.seq.into())),
+                Message::Ack { .. } | Message::Plain { .. } | Message::Order { .. } => None,
+            },
+            ..MessageFacts::PLAIN
         }
     }
 
@@ -101,6 +77,18 @@ impl Presentation for TotalOrder {
         data: &mut JsonObject,
     ) -> Option<String> {
         labels::describe_note(ctx, kind, note, data)
+    }
+
+    fn note_facts(note: &Note) -> NoteFacts<'_> {
+        let (before, after) = note.clock();
+        NoteFacts {
+            own_clock: Some((std::slice::from_ref(before), std::slice::from_ref(after))),
+            delivered_item: match note {
+                Note::Deliver { message, .. } => Some((message.origin, message.seq.into())),
+                _ => None,
+            },
+            ..NoteFacts::PLAIN
+        }
     }
 
     fn rule_for_event(

@@ -2,7 +2,9 @@
 
 use crate::scenarios;
 use lightcone_lab_common::peers;
-use lightcone_protocol::{Answers, OrderedRecords, ScriptProfile};
+use lightcone_protocol::{
+    Answers, MeasureSpec, OperationHints, OrderedRecords, ScriptExample, ScriptProfile,
+};
 use lightcone_spec::{
     DiagramStyle, ExerciseKind, ExerciseSettings, LabExercise, LabSpec, Operation, Param,
     ParamType, Rule, Switch,
@@ -39,7 +41,8 @@ static SETUP: [Param; 4] = [
         ParamType::Bool,
         "false",
         "Messages such as \"deposit 100\", \"withdraw 2.50\" and \"add 1%\" change the account.",
-    ),
+    )
+    .textbook("true"),
 ];
 
 static OPERATIONS: [Operation; 3] = [
@@ -189,7 +192,6 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.phrases = lightcone_lab_common::peers::PHRASES;
     profile.process_nouns = &[("process|node", "P")];
-    profile.textbook_settings = &[("text_amounts", "true")];
     profile.near_miss = Some(|setup, text| {
         let meant = crate::protocol::account::without_other_words(text)?;
         reads_amounts(setup).then_some(("leaves the balance alone", meant))
@@ -205,32 +207,43 @@ pub(crate) const PROFILE: ScriptProfile = {
     });
     profile.message_names = &["Multicast", "Ack", "Order", "Message"];
     profile.examples = &[
-        include_str!("../scripts/concurrent.lightcone"),
-        include_str!("../scripts/arrival-order.lightcone"),
-        include_str!("../scripts/crash.lightcone"),
+        ScriptExample {
+            text: include_str!("../scripts/concurrent.lightcone"),
+            twin: Some("intro"),
+        },
+        ScriptExample {
+            text: include_str!("../scripts/arrival-order.lightcone"),
+            twin: None,
+        },
+        ScriptExample {
+            text: include_str!("../scripts/crash.lightcone"),
+            twin: Some("one-down"),
+        },
     ];
-    profile.example_twins = &[Some("intro"), None, Some("one-down")];
-    profile.common_requests = &[
-        ("multicast", "multicast $payload"),
-        ("send", "send $payload $to"),
-        ("local", "local event"),
-    ];
+    profile.operations = const {
+        &[
+            OperationHints::new("multicast").in_menus("multicast $payload"),
+            OperationHints::new("send").in_menus("send $payload $to"),
+            OperationHints::new("local").in_menus("local event"),
+        ]
+    };
     profile.experiments = &[
         include_str!("../experiments/messages.lightcone"),
         include_str!("../experiments/latency.lightcone"),
     ];
     profile.answers = Answers::Deliveries;
-    profile.measures = &[
-        ("hold-back-time", "Mean hold-back time", "ms"),
-        ("held", "Messages held back now", ""),
-        ("messages_with_sequencer", "Messages with a sequencer", ""),
-        (
-            "messages_with_lamport",
-            "Messages with Lamport's algorithm",
-            "",
-        ),
-    ];
-    profile.searched_settings = &[("processes", &["2", "4"])];
+    profile.measures = const {
+        &[
+            MeasureSpec::new("hold-back-time", "Mean hold-back time", "ms"),
+            MeasureSpec::new("held", "Messages held back now", ""),
+            MeasureSpec::new("messages_with_sequencer", "Messages with a sequencer", ""),
+            MeasureSpec::new(
+                "messages_with_lamport",
+                "Messages with Lamport's algorithm",
+                "",
+            ),
+        ]
+    };
     profile.ordered_records = OrderedRecords::NONE;
     profile
 };

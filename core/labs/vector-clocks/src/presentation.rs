@@ -11,8 +11,8 @@ use lightcone_base::json::{JsonObject, Payload};
 use lightcone_lab_common::labels::{Quoting, shorten_message, vector_json};
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    Context, DiagramHints, Extensions, HintContext, LaneRequest, PastSearch, Presentation,
-    ProcessView, RuleCheck, ScriptProfile, TracePrefix, TrafficRequest,
+    Context, DiagramHints, Extensions, HintContext, LaneRequest, MessageFacts, NoteFacts,
+    PastSearch, Presentation, ProcessView, RuleCheck, ScriptProfile, TracePrefix, TrafficRequest,
 };
 use lightcone_spec::Value;
 use lightcone_trace::cards::Cards;
@@ -44,15 +44,14 @@ impl Presentation for VectorClocks {
     fn describe_message(ctx: &Context<Self>, message: &Message, data: &mut JsonObject) -> String {
         data.raw("message", message.payload.json())
             .raw("clock", &vector_json(ctx, &message.vector));
-        shorten_message(&message.payload.display_text())
+        Quoting::of(ctx).value(&message.payload, shorten_message)
     }
 
-    fn quoted_label(_ctx: &Context<Self>, message: &Message) -> Option<String> {
-        Some(Quoting::On.value(&message.payload, shorten_message))
-    }
-
-    fn message_name(_message: &Self::Message) -> &'static str {
-        "Message"
+    fn message_facts(_message: &Message) -> MessageFacts {
+        MessageFacts {
+            name: Some("Message"),
+            ..MessageFacts::PLAIN
+        }
     }
 
     fn message_payloads(_ctx: &Context<Self>, message: &Self::Message) -> Vec<String> {
@@ -70,8 +69,11 @@ impl Presentation for VectorClocks {
         (kind == RecordKind::Local).then(|| "local event".into())
     }
 
-    fn own_clock(note: &ClockChange) -> Option<(&[u32], &[u32])> {
-        Some((&note.before, &note.after))
+    fn note_facts(note: &ClockChange) -> NoteFacts<'_> {
+        NoteFacts {
+            own_clock: Some((&note.before, &note.after)),
+            ..NoteFacts::PLAIN
+        }
     }
 
     fn rule_for_event(
@@ -185,8 +187,6 @@ impl Presentation for VectorClocks {
             rows: ctx.names.iter().enumerate().map(row).collect(),
         }]
     }
-
-    const PROCESS_LIST_ARGS: &[&str] = &["to"];
 
     fn checks(_ctx: &Context<Self>) -> Vec<RuleCheck<Self>> {
         vec![RuleCheck::new(

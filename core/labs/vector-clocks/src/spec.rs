@@ -4,8 +4,12 @@ pub(crate) mod from_log;
 
 use crate::scenarios;
 use lightcone_lab_common::peers;
-use lightcone_protocol::{Answers, OrderedRecords, RowSend, ScriptProfile};
-use lightcone_spec::{ExerciseSettings, LabSpec, Operation, Param, ParamType, Rule, Switch};
+use lightcone_protocol::{
+    Answers, MeasureSpec, OperationHints, OrderedRecords, RowSend, ScriptExample, ScriptProfile,
+};
+use lightcone_spec::{
+    ExerciseSettings, LabSpec, Meaning, Operation, Param, ParamType, Rule, Switch,
+};
 
 const MESSAGE: Param = Param::new("message", ParamType::Json, "\"hello\"", peers::PAYLOAD_HELP);
 
@@ -20,7 +24,8 @@ static MULTICAST: [Param; 2] = [
         ParamType::Json,
         "[]",
         "The names of the receivers; [] means all other processes.",
-    ),
+    )
+    .meaning(Meaning::ProcessList),
 ];
 static SETUP: [Param; 2] = peers::setup_params(
     "Initial clocks, such as {\"P1\": [2, 0, 0]} or {\"P1\": 2}, for an exercise that starts \
@@ -93,26 +98,37 @@ pub(crate) const PROFILE: ScriptProfile = {
     profile.rows = Some(RowSend::ToReceivers);
     profile.message_names = &["Message"];
     profile.examples = &[
-        include_str!("../scripts/rows.lightcone"),
-        include_str!("../scripts/relay.lightcone"),
-        include_str!("../scripts/overtaking.lightcone"),
+        ScriptExample {
+            text: include_str!("../scripts/rows.lightcone"),
+            twin: None,
+        },
+        ScriptExample {
+            text: include_str!("../scripts/relay.lightcone"),
+            twin: None,
+        },
+        ScriptExample {
+            text: include_str!("../scripts/overtaking.lightcone"),
+            twin: Some("overtaken"),
+        },
     ];
-    profile.example_twins = &[None, None, Some("overtaken")];
-    profile.common_requests = &[
-        ("send", "send $message $to"),
-        ("multicast", "multicast $message"),
-        ("local", "local event"),
-    ];
+    profile.operations = const {
+        &[
+            OperationHints::new("send").in_menus("send $message $to"),
+            OperationHints::new("multicast").in_menus("multicast $message"),
+            OperationHints::new("local").in_menus("local event"),
+        ]
+    };
     profile.experiments = &[
         include_str!("../experiments/concurrency.lightcone"),
         include_str!("../experiments/loss.lightcone"),
     ];
     profile.answers = Answers::Never;
-    profile.measures = &[
-        ("concurrent-pairs", "Concurrent pairs of events", "%"),
-        ("events_counted", "Events counted by the clocks", ""),
-    ];
-    profile.searched_settings = &[("processes", &["2", "4"])];
+    profile.measures = const {
+        &[
+            MeasureSpec::new("concurrent-pairs", "Concurrent pairs of events", "%"),
+            MeasureSpec::new("events_counted", "Events counted by the clocks", ""),
+        ]
+    };
     profile.ordered_records = OrderedRecords::NONE;
     profile
 };

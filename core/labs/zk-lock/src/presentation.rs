@@ -14,20 +14,20 @@ mod traffic;
 use crate::checks;
 use crate::protocol::note::SessionEvent;
 use crate::protocol::setup::DEFAULT_LOCK_PATH;
-use crate::protocol::{Ctx, Message, Note, Timer, ZkLock};
+use crate::protocol::{Ctx, Message, Note, ZkLock};
 use crate::spec::{script, situations};
 use lightcone_base::json::JsonObject;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_protocol::episodes::Narrator;
 use lightcone_protocol::{
-    BandFn, DiagramHints, DynamicRole, Extensions, LaneRequest, Meter, PastSearch, Presentation,
-    ProcessView, ReplyStatus, RuleCheck, ScriptProfile, Situation, TimingAdvice, TracePrefix,
+    BandFn, DiagramHints, Extensions, LaneRequest, MessageFacts, Meter, NoteFacts, PastSearch,
+    Presentation, ProcessView, ReplyStatus, RuleCheck, ScriptProfile, Situation, TracePrefix,
     TrafficRequest,
 };
-use lightcone_spec::{LinkSettings, Sample, Value};
+use lightcone_spec::Value;
 use lightcone_trace::cards::Cards;
 use lightcone_trace::explanation::{Explanation, Question};
-use lightcone_trace::frame::{Badge, Field, Panel};
+use lightcone_trace::frame::{Field, Panel};
 use lightcone_trace::{NodeId, RecordKind};
 
 /// Paths for random tree operations.
@@ -39,6 +39,9 @@ impl Presentation for ZkLock {
     const EXTENSIONS: Extensions<Self> = Extensions {
         // A server gives up on a connection after seven ticks, and the client then tries again.
         recovery_us: |setup| 8 * setup.tick_us + setup.retry_us,
+        has_role: script::has_role,
+        badges: panels::badges,
+        timing_advice: |ctx, link| Some(situations::timing_advice(&ctx.setup, link)),
         ..Extensions::NONE
     };
 
@@ -79,11 +82,18 @@ impl Presentation for ZkLock {
     }
 
     fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObject) -> String {
-        labels::describe_message(ctx, message, data)
+        let quoted = ctx.is_for_sentence.then(|| labels::quoted_label(message));
+        quoted
+            .flatten()
+            .unwrap_or_else(|| labels::describe_message(ctx, message, data))
     }
 
-    fn quoted_label(_ctx: &Ctx, message: &Message) -> Option<String> {
-        labels::quoted_label(message)
+    fn message_facts(message: &Message) -> MessageFacts {
+        MessageFacts {
+            kind: labels::message_kind(message),
+            name: Some(script::message_name(message)),
+            ..MessageFacts::PLAIN
+        }
     }
 
     fn reply_status(note: &Note) -> ReplyStatus {
@@ -93,28 +103,8 @@ impl Presentation for ZkLock {
         }
     }
 
-    fn message_kind(message: &Message) -> &'static str {
-        labels::message_kind(message)
-    }
-
-    fn message_name(message: &Message) -> &'static str {
-        script::message_name(message)
-    }
-
     fn message_payloads(_ctx: &Ctx, message: &Message) -> Vec<String> {
         script::message_payloads(message)
-    }
-
-    fn processes_in_role(
-        _ctx: &Ctx,
-        processes: &[ProcessView<'_, Self>],
-        role: DynamicRole,
-    ) -> Vec<NodeId> {
-        (0..)
-            .zip(processes)
-            .filter(|(_, process)| script::has_role(process, role))
-            .map(|(node, _)| node)
-            .collect()
     }
 
     fn describe_note(
@@ -123,11 +113,21 @@ impl Presentation for ZkLock {
         note: &Note,
         data: &mut JsonObject,
     ) -> Option<String> {
-        labels::notes::describe_note(ctx, note, data, Quoting::Off)
+        labels::notes::describe_note(ctx, note, data, Quoting::of(ctx))
     }
 
-    fn quoted_note_label(ctx: &Ctx, _kind: RecordKind, note: &Note) -> Option<String> {
-        labels::notes::describe_note(ctx, note, &mut JsonObject::new(), Quoting::On)
+    fn note_facts(note: &Note) -> NoteFacts<'_> {
+        NoteFacts {
+            milestone: match note {
+                Note::Accessed(access) if !access.accepted => Some("rejected"),
+                Note::Session {
+                    event: SessionEvent::Expired,
+                    ..
+                } => Some("expired"),
+                _ => None,
+            },
+            ..NoteFacts::PLAIN
+        }
     }
 
     fn rule_for_event(
@@ -157,14 +157,6 @@ impl Presentation for ZkLock {
 
     const BAND: Option<BandFn<Self>> = Some(|_, _, processes| panels::band(processes));
 
-    fn badges(ctx: &Ctx, processes: &[ProcessView<'_, Self>]) -> Vec<(NodeId, Vec<Badge>)> {
-        panels::badges(ctx, processes)
-    }
-
-    fn is_timeout(timer: Timer) -> bool {
-        !matches!(timer, Timer::Tick | Timer::Ping | Timer::Work)
-    }
-
     fn diagram_hints(_ctx: &Ctx) -> Option<Box<dyn DiagramHints<Self>>> {
         Some(Box::new(hints::Hints::default()))
     }
@@ -185,28 +177,8 @@ impl Presentation for ZkLock {
         situations::situations(ctx, processes)
     }
 
-    fn timing_advice(ctx: &Ctx, link: LinkSettings) -> Option<TimingAdvice> {
-        Some(situations::timing_advice(&ctx.setup, link))
-    }
-
     fn checks(ctx: &Ctx) -> Vec<RuleCheck<Self>> {
         checks::rule_checks(ctx)
-    }
-
-    /// The milestone's name, if this event is one that users may want to jump to.
-    fn milestone(note: &Note) -> Option<&'static str> {
-        match note {
-            Note::Accessed(access) if !access.accepted => Some("rejected"),
-            Note::Session {
-                event: SessionEvent::Expired,
-                ..
-            } => Some("expired"),
-            _ => None,
-        }
-    }
-
-    fn samples(note: &Note) -> Vec<Sample> {
-        panels::charts::samples(note)
     }
 
     fn meter(_ctx: &Ctx) -> Option<Box<dyn Meter<Self>>> {

@@ -7,8 +7,8 @@ use crate::presentation::panels::charts::SERIES;
 use crate::protocol::setup::{PERIOD_US_MAX, SESSION_RANGE_US, TEXT_BYTES_MAX};
 use crate::scenarios::SCENARIOS;
 use lightcone_spec::{
-    DiagramStyle, ExerciseSettings, LabSpec, NodeSelection, Operation, Param, ParamType, Phases,
-    Rule, Switch, TimerSpec, WorkloadPreset, WorkloadSettings, WorkloadSpec,
+    DiagramStyle, ExerciseSettings, LabSpec, Meaning, NodeSelection, Operation, Param, ParamType,
+    Phases, Rule, Switch, TimerSpec, WorkloadPreset, WorkloadSettings, WorkloadSpec,
 };
 
 /// Five servers tolerate two crashes.
@@ -26,15 +26,21 @@ pub(super) static SETTINGS: [Param; 13] = [
         1..=SERVERS_MAX,
         "3",
         "Number of servers: 1, 3 or 5.",
-    ),
-    Param::int("clients", 1..=CLIENTS_MAX, "3", "Number of clients."),
+    )
+    .meaning(Meaning::Size)
+    .searched(&["1", "5"]),
+    Param::int("clients", 1..=CLIENTS_MAX, "3", "Number of clients.")
+        .meaning(Meaning::Size)
+        .searched(&["1", "2", "2", "4"]),
     Param::millis(
         "session_ms",
         SESSION_RANGE_US.0..=SESSION_RANGE_US.1,
         "2000",
         "A client that is silent for this long loses its session and its ephemeral nodes. The \
          servers limit the timeout to between 2 and 20 ticks.",
-    ),
+    )
+    .stated()
+    .searched(&["800", "1200", "6000"]),
     Param::new(
         "watch",
         ParamType::Choice(&["predecessor", "all"]),
@@ -68,19 +74,22 @@ pub(super) static SETTINGS: [Param; 13] = [
         1_000..=PERIOD_US_MAX,
         "150",
         "A client retries after 1 to 1.5 times this interval.",
-    ),
+    )
+    .searched(&["80", "500"]),
     Param::millis(
         "work_ms",
         1..=DURATION_US_MAX,
         "20",
         "How long a client works between reading and writing.",
-    ),
+    )
+    .searched(&["1", "200"]),
     Param::int(
         "snapshot_every",
         0..=100_000,
         "50",
         "Transactions between snapshots; 0 means no snapshots.",
-    ),
+    )
+    .searched(&["2", "5"]),
     Param::int(
         "first_sequence",
         0..=4_000_000_000,
@@ -478,25 +487,30 @@ static TIMERS: [TimerSpec; 12] = [
         "A majority agrees with this server's vote and no better vote has arrived, so the \
          election is decided.",
         "ZooKeeper, FastLeaderElection",
-    ),
+    )
+    .shown_as("election result"),
     TimerSpec::new(
         "patience",
         "A follower has not heard from its leader for too long, or a new leader has too few \
          followers. The server starts a new election.",
         "Zab §4",
-    ),
+    )
+    .shown_as("leader contact"),
     TimerSpec::new(
         "tick",
         "On every tick, the leader pings its followers and steps down unless a majority replies. \
          Followers report their last transaction and their active sessions.",
         "ZooKeeper, tickTime",
-    ),
+    )
+    .shown_as("heartbeat")
+    .not_timeout(),
     TimerSpec::new(
         "expiry",
         "The leader checks for sessions whose clients have been silent for too long. It expires \
          each one through a transaction, so all servers agree on when it ended.",
         "ZooKeeper, sessions",
-    ),
+    )
+    .shown_as("session check"),
     TimerSpec::new(
         "retry",
         "No reply has arrived. The client retries or moves on to the next server.",
@@ -507,13 +521,15 @@ static TIMERS: [TimerSpec; 12] = [
         "The client pings its server to keep its session alive. Otherwise it would lose its \
          ephemeral nodes and its place in every queue.",
         "ZooKeeper, sessions",
-    ),
+    )
+    .not_timeout(),
     TimerSpec::new(
         "silence",
         "The client has not heard from its server for too long. It treats the connection as lost \
          and tries another server. Its session may still be valid.",
         "ZooKeeper, sessions",
-    ),
+    )
+    .shown_as("connection"),
     TimerSpec::new(
         "session",
         "According to the client's own clock, its session has expired. It gives up its locks \
@@ -525,19 +541,22 @@ static TIMERS: [TimerSpec; 12] = [
         "The lock request has timed out. The client deletes its node so that it does not block \
          others.",
         "ZooKeeper recipes, locks",
-    ),
+    )
+    .shown_as("lock request"),
     TimerSpec::new(
         "file",
         "The file has not replied. The client cannot tell whether its access succeeded, so it \
          retries with the same request number.",
         "at-most-once requests",
-    ),
+    )
+    .shown_as("file access"),
     TimerSpec::new(
         "work",
         "The client has finished its work and now writes the result, or it has finished backing \
          off after a rejected write.",
         "the work_ms setting",
-    ),
+    )
+    .not_timeout(),
 ];
 
 pub(super) static SPEC: LabSpec = LabSpec {

@@ -93,8 +93,8 @@ fn searched_operations(spec: &'static LabSpec) -> Vec<&'static Operation> {
 fn random_operations(lab: &dyn Lab) -> Vec<&'static Operation> {
     let mut operations = searched_operations(lab.spec());
     operations.retain(|operation| {
-        let unsearched = lab.script_profile().unsearched_operations;
-        !unsearched.contains(&operation.name) && !forges_message(lab.spec(), operation)
+        lab.script_profile().operation(operation.name).is_searched
+            && !forges_message(lab.spec(), operation)
     });
     operations
 }

@@ -97,8 +97,9 @@ impl Measure {
             || scenario
                 .lab
                 .script_profile()
-                .whole_run_measures
-                .contains(&self.key)
+                .measures
+                .iter()
+                .any(|measure| measure.key == self.key && measure.is_of_whole_run)
     }
 
     /// Metrics give durations in µs, which are thousandths already.
@@ -147,7 +148,8 @@ pub struct Measurer {
 impl Measurer {
     pub fn new(run: &Run) -> Measurer {
         let listed = run.scenario().lab.script_profile().measures.iter();
-        let order_meters = listed.filter_map(|(key, ..)| Some((*key, OrderMeter::new(key)?)));
+        let order_meters =
+            listed.filter_map(|measure| Some((measure.key, OrderMeter::new(measure.key)?)));
         Measurer {
             next_id: run.first_position(),
             requests: Requests::new(run),
@@ -213,12 +215,15 @@ impl Measurer {
         let messages = trace.messages.partition_point(|m| m.send < run.position());
         let mut metrics = run.metrics();
         metrics.push(("messages", messages as u64));
-        let listed = [
-            &REQUEST_MEASURES,
-            profile.measures,
-            &FURTHER_REQUEST_MEASURES,
-        ]
-        .concat();
+        let own = profile
+            .measures
+            .iter()
+            .map(|own| (own.key, own.name, own.unit));
+        let listed = REQUEST_MEASURES
+            .into_iter()
+            .chain(own)
+            .chain(FURTHER_REQUEST_MEASURES)
+            .collect();
         let mut values = named_values(listed, &metrics, &readings);
         for (kind, name) in COUNTED_RECORDS {
             let measure = Measure::new((kind.name(), name, ""), true);

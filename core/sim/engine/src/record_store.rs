@@ -3,7 +3,7 @@
 use lightcone_base::json::{JsonObject, JsonValue, Payload, list, quote};
 use lightcone_base::shared_vec::LargeSharedVec;
 use lightcone_protocol::erased::{DynProtocol, RecordsView};
-use lightcone_spec::Value;
+use lightcone_spec::{Meaning, Value};
 use lightcone_trace::{
     Action, Detail, DropReason, LAYER_LINK, LinkEvent, MessageId, NONE, NodeId, NoteId, Record,
     RecordId, RecordKind, Refusal, RequestAction, Trace, Violation, drop_reason,
@@ -181,7 +181,12 @@ impl RecordStore {
             let id = item.string().ok()?;
             Some(quote(&names[ids.iter().position(|known| *known == id)?]))
         };
-        for &arg in self.machine.process_list_args() {
+        let lists = request
+            .operation
+            .args
+            .iter()
+            .filter(|param| param.meaning == Some(Meaning::ProcessList));
+        for arg in lists.map(|param| param.name) {
             if let Some(Value::Json(given)) = request.args.explicit_value(arg)
                 && ids != names
                 && let Ok(items) = JsonValue::parse(given.json()).and_then(|doc| doc.list())
@@ -212,19 +217,12 @@ impl RecordStore {
 
     /// The label of a message, with the user's text in quotes.
     pub(crate) fn quoted_message_label(&self, id: MessageId) -> String {
-        self.machine
-            .quoted_label(id)
-            .unwrap_or_else(|| self.machine.display_message_label(id))
+        self.machine.quoted_message_label(id)
     }
 
     /// The label of a record, with the user's text in quotes.
     pub(crate) fn quoted_label(&self, record: &Record) -> String {
-        let note_label = |note| {
-            let plain = || self.machine.display_note_label(record.kind, note);
-            self.machine
-                .quoted_note_label(record.kind, note)
-                .or_else(plain)
-        };
+        let note_label = |note| self.machine.quoted_note_label(record.kind, note);
         let names = self.machine.display_names();
         let label_message = |id| self.quoted_message_label(id);
         self.note(record)

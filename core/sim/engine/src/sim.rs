@@ -805,7 +805,7 @@ impl World {
         let outcome = machine.step(&mut *self.protocol_state, node, self.now_us, input);
         if self.settling.is_in_progress()
             && outcome.note != NONE
-            && machine.notes_progress(outcome.note)
+            && machine.note_facts(outcome.note).is_progress
         {
             self.settling.mark_progress(self.now_us);
         }

@@ -200,6 +200,7 @@ impl<P: Presentation> Context<P> {
             setup,
             names,
             roles,
+            is_for_sentence: false,
         }
     }
 

@@ -27,6 +27,7 @@ mod effects;
 pub mod episodes;
 pub mod erased;
 mod extensions;
+mod facts;
 mod interrupt;
 mod lab;
 mod lane_request;
@@ -44,7 +45,8 @@ pub use check::{
 };
 pub use diagram_hints::{DiagramHints, HintContext, SummaryHint, TrackHint, TrackOwner};
 pub use effects::{CrashNotice, Effect, EffectKind, Input, Out};
-pub use extensions::{CrashDetector, Debugger, Extensions};
+pub use extensions::{CrashDetector, Extensions, ProgramHooks};
+pub use facts::{MessageFacts, Narration, NoteFacts};
 pub use interrupt::{Interrupt, Interruption, InterruptionKind};
 pub use lab::{
     Capabilities, FromLog, FromMemoryTrace, InvalidValue, Lab, LabFor, Language, LoadProgram,
@@ -53,8 +55,11 @@ pub use lab::{
 pub use lane_request::LaneRequest;
 pub use meter::{MarkedRequests, Meter, Reading, ReplyStatus};
 pub use past_search::{MessageFilter, PastSearch};
-pub use presentation::{BandFn, Narration, Presentation};
-pub use script_profile::{Answers, DynamicRole, OrderedRecords, RowSend, ScriptProfile};
+pub use presentation::{BandFn, Presentation};
+pub use script_profile::{
+    Answers, DynamicRole, MeasureSpec, OperationHints, OrderedRecords, RowSend, ScriptExample,
+    ScriptProfile,
+};
 pub use situation::{Situation, SituationSetup, TimingAdvice};
 pub use trace_prefix::TracePrefix;
 pub use traffic_request::TrafficRequest;
@@ -78,6 +83,9 @@ pub struct Context<P: Protocol> {
     pub setup: P::Setup,
     pub names: Vec<String>,
     pub roles: Vec<&'static str>,
+    /// Whether a label is wanted for a sentence. It then has the user's texts in quotes, as in
+    /// `P2 receives "hi" from P1`.
+    pub is_for_sentence: bool,
 }
 
 impl<P: Protocol> Context<P> {

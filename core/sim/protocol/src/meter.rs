@@ -11,8 +11,7 @@ use lightcone_trace::{Record, RecordId};
 /// One meter follows the run for the metrics, and is cloned with every snapshot. Charts replay the
 /// trace to a new one.
 pub trait Meter<P: Protocol>: DynClone {
-    /// Called for each record in order. Adds the samples that
-    /// [`Presentation::samples`](crate::Presentation::samples) cannot compute from the note alone.
+    /// Called for each record in order. Adds the samples that do not follow from its note alone.
     fn observe(
         &mut self,
         cx: &CheckContext<'_, P>,
@@ -20,6 +19,11 @@ pub trait Meter<P: Protocol>: DynClone {
         record: &Record,
         samples: &mut Vec<Sample>,
     );
+
+    /// The samples that follow from a note alone. Only charts ask for these, so they cost a run nothing.
+    fn samples(&self, _note: &P::Note) -> Vec<Sample> {
+        Vec::new()
+    }
 
     /// The sample for an interval that has not ended. An empty interval says that none is open.
     fn open_interval(&self, _now_us: u64) -> Option<Sample> {

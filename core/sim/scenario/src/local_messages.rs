@@ -65,12 +65,8 @@ fn intern(name: &str, args: Vec<String>) -> &'static Operation {
     operations
         .entry((name.into(), args))
         .or_insert_with_key(|(name, args)| {
-            let param = |name: &String| Param {
-                name: name.clone().leak(),
-                takes: ParamType::Json,
-                default: None,
-                says: "A field.",
-            };
+            let param =
+                |name: &String| Param::required(name.clone().leak(), ParamType::Json, "A field.");
             let args = Vec::from_iter(args.iter().map(param)).leak();
             Box::leak(Box::new(Operation {
                 name: name.clone().leak(),

@@ -88,7 +88,7 @@ pub fn complete(
 pub fn common_commands(scenario: &Scenario, from: usize) -> Vec<Completion> {
     let machine = scenario.machine();
     let names = scenario.display_names();
-    let common = scenario.lab.script_profile().common_requests;
+    let common = Vec::from_iter(scenario.lab.script_profile().menu_operations());
     let mut requests = Vec::new();
     let mut rare_requests = Vec::new();
     for operation in scenario.lab.spec().operations {
@@ -98,7 +98,7 @@ pub fn common_commands(scenario: &Scenario, from: usize) -> Vec<Completion> {
             .position(|role| operation.at.contains(role));
         let text = format!("{} {}", literal(&names[node.unwrap_or(0)]), operation.name);
         // A program does not say which of its requests are common.
-        if common.is_empty() || common.iter().any(|(name, _)| *name == operation.name) {
+        if common.is_empty() || common.contains(&operation.name) {
             requests.push((text, operation.says));
         } else {
             rare_requests.push((text, operation.says));

@@ -455,8 +455,8 @@ pub fn futility(experiment: &Experiment) -> Option<String> {
     }
     let mut keys = Measurements::of(&Run::new(experiment.base.clone())).request_keys;
     let profile = experiment.base.lab.script_profile();
-    let own_keys = profile.measures.iter().map(|(key, ..)| *key);
-    keys.extend(own_keys.filter(|key| !profile.idle_measures.contains(key)));
+    let own = profile.measures.iter().filter(|own| own.needs_requests);
+    keys.extend(own.map(|own| own.key));
     let (_, measure) = experiment
         .measures
         .iter()

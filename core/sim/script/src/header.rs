@@ -21,7 +21,7 @@ use lightcone_base::json::{JsonObject, JsonValue, Payload, quote};
 use lightcone_lab_common::peers::PROCESSES_MAX;
 use lightcone_protocol::Lab;
 use lightcone_scenario::{EventKey, Labs, Replacements, Scenario, Step, TITLE_BYTES_MAX};
-use lightcone_spec::{Delay, Fields, LinkSettings, Param, ParamType, Setup, Value};
+use lightcone_spec::{Delay, Fields, LinkSettings, Meaning, Param, ParamType, Setup, Value};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The setting in which a program may give a count for each role, as in `{"client": 2}`.
@@ -60,11 +60,7 @@ pub(crate) fn textbook_scenario(lab: &'static dyn Lab) -> Scenario {
         ..Scenario::empty(lab)
     };
     for param in lab.spec().setup {
-        if let Some((_, json)) = profile
-            .textbook_settings
-            .iter()
-            .find(|(name, _)| *name == param.name)
-        {
+        if let Some(json) = param.textbook {
             let value = JsonValue::parse(json).and_then(|doc| param.takes.read(&doc, &[], &[]));
             scenario.setup.fields.set(
                 param.name,
@@ -77,9 +73,12 @@ pub(crate) fn textbook_scenario(lab: &'static dyn Lab) -> Scenario {
 
 /// The flag that a script with these settings has on, unless a line turns it off.
 pub(crate) fn implied_flag(scenario: &Scenario) -> Option<&'static str> {
-    let (setting, flag) = scenario.lab.script_profile().implied_flag?;
-    let value = |fields: &Fields| fields.value(scenario.lab.spec().setup, setting);
-    (value(&scenario.setup.fields) != value(&Fields::default())).then_some(flag)
+    let params = scenario.lab.spec().setup;
+    let is_changed =
+        |name| scenario.setup.fields.value(params, name) != Fields::default().value(params, name);
+    let is_implied =
+        |flag: &&Param| matches!(flag.meaning, Some(Meaning::ImpliedBy(name)) if is_changed(name));
+    params.iter().find(is_implied).map(|flag| flag.name)
 }
 
 /// A scenario whose number of processes may still grow.
@@ -401,11 +400,9 @@ impl Header {
                 keys.join(", ")
             ));
         };
-        let sizes = self.scenario.lab.script_profile().size_settings;
-        let size = match find_keyword(typed_key, SIZE_NOUNS) {
-            Some(_) => sizes.first().copied(),
-            None => None,
-        };
+        let size = find_keyword(typed_key, SIZE_NOUNS)
+            .and(self.scenario.lab.spec().main_size())
+            .map(|param| param.name);
         let Some(key) = find_key(typed_key, &keys).or(size) else {
             return word.error(unknown("setting", typed_key, &keys));
         };
@@ -440,11 +437,9 @@ impl Header {
     fn open_sizes(&self) -> Vec<OpenSize> {
         let Scenario { lab, setup, .. } = &self.scenario;
         let params = lab.spec().setup;
-        let sizes = lab.script_profile().size_settings;
-
         let mut open = Vec::new();
-        for param in params {
-            if !sizes.contains(&param.name) || self.setting(param.name).is_some() {
+        for param in lab.spec().settings_with(Meaning::Size) {
+            if self.setting(param.name).is_some() {
                 continue;
             }
             let (count, max) = match (param.takes, setup.fields.value(params, param.name)) {
@@ -466,7 +461,7 @@ impl Header {
     fn ids_with(&self, size: Option<(&Param, u64)>) -> Vec<String> {
         let Scenario { lab, setup, .. } = &self.scenario;
         let mut sizes = Setup::default();
-        for name in lab.script_profile().size_settings {
+        for Param { name, .. } in lab.spec().settings_with(Meaning::Size) {
             if let Some(value) = setup.fields.explicit_value(name) {
                 sizes.fields.set(name, value.clone());
             }
@@ -590,10 +585,8 @@ impl Header {
 
     /// Whether a line gives the number of the lab's main processes.
     pub(crate) fn has_size(&self) -> bool {
-        let sizes = self.scenario.lab.script_profile().size_settings;
-        sizes
-            .first()
-            .is_some_and(|name| self.setting(name).is_some())
+        let size = self.scenario.lab.spec().main_size();
+        size.is_some_and(|param| self.setting(param.name).is_some())
     }
 
     /// Lets the last processes start as non-members, if they are to join. `starts_outside` says by

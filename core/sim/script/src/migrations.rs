@@ -49,9 +49,8 @@ pub fn compile_fourth_edition(labs: Labs, text: &str) -> Result<CompiledScript> 
 #[split_point("tools")]
 pub fn upgrade_experiment(labs: Labs, text: &str) -> String {
     let upgraded = || {
-        let lab = labs.find(crate::lab_id(text)?)?;
-        let (_, flag) = lab.script_profile().implied_flag?;
-        let upgraded = format!("{}\nset {flag}=false\n", text.trim_end());
+        let upgraded = format!("{}\nset decimal_addresses=false\n", text.trim_end());
+        // Any other lab refuses the line.
         implied_flag(Experiment::parse(labs, &upgraded, None).ok()?.base())?;
         Some(upgraded)
     };

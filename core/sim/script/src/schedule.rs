@@ -26,7 +26,7 @@ use lightcone_base::random::{Purpose, in_range, random_u64};
 use lightcone_engine::{Run, ScenarioBuilder, WaitReason};
 use lightcone_scenario::console::Keyword;
 use lightcone_scenario::{EventKey, Scenario};
-use lightcone_spec::{Fields, TIME_US_MAX};
+use lightcone_spec::{Fields, Meaning, TIME_US_MAX};
 use lightcone_trace::{ActionTime, NodeId};
 use std::collections::{BTreeMap, VecDeque};
 
@@ -134,14 +134,9 @@ fn is_quiet(run: &Run) -> bool {
 fn has_given_state(scenario: &Scenario) -> bool {
     let params = scenario.lab.spec().setup;
     let fields = &scenario.setup.fields;
-    let is_given =
-        |name: &&str| fields.value(params, name) != Fields::default().value(params, name);
-    scenario
-        .lab
-        .script_profile()
-        .state_settings
-        .iter()
-        .any(is_given)
+    let is_given = |name| fields.value(params, name) != Fields::default().value(params, name);
+    let mut states = scenario.lab.spec().settings_with(Meaning::InitialState);
+    states.any(|param| is_given(param.name))
 }
 
 /// Whether a command can be part of the situation in which an exercise starts.

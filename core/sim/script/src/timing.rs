@@ -29,10 +29,7 @@ pub(crate) fn mark_timely(statements: &mut [Statement], vocabulary: &Vocabulary)
                 let process = vocabulary.find(&statements[i].first_word().whole_value());
                 let previous = latest_requests.insert(process, i);
                 if let Some(previous) = previous
-                    && vocabulary
-                        .profile
-                        .timely_operations
-                        .contains(&operation.name)
+                    && vocabulary.profile.operation(operation.name).is_timely
                 {
                     for statement in &mut statements[previous + 1..=i] {
                         statement.is_timely = true;

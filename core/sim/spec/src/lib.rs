@@ -37,7 +37,7 @@ pub use http::{HttpKey, HttpRoute, HttpTarget};
 pub use network::{
     DELAY_US_MIN, Delay, LinkChange, LinkSettings, MEAN_US_MAX, TIME_US_MAX, read_range,
 };
-pub use params::{Fields, Param, ParamType, Setup, Value, Values, read_node};
+pub use params::{Fields, Meaning, Param, ParamType, Setup, Value, Values, read_node};
 pub use program::{DisabledScenario, ExampleProgram, Program, ProgramError};
 pub use random_args::{RequestTarget, random_argument, to_form_text};
 pub use screen::{ScreenHints, Topic};

@@ -1,5 +1,9 @@
 //! Types and validated values of set-up fields and arguments.
 
+mod meaning;
+
+pub use meaning::Meaning;
+
 use super::HoldPeriod;
 use super::network::read_range;
 use lightcone_base::format::shorten;
@@ -53,6 +57,13 @@ pub struct Param {
     pub default: Option<&'static str>,
     /// One-sentence help text.
     pub says: &'static str,
+
+    // The methods of the same names set and explain these.
+    pub meaning: Option<Meaning>,
+    pub textbook: Option<&'static str>,
+    pub searched: &'static [&'static str],
+    pub unit: Option<&'static str>,
+    pub is_stated: bool,
 }
 
 /// A value that was checked against a [`Param`].
@@ -510,10 +521,8 @@ impl Param {
         description: &'static str,
     ) -> Param {
         Param {
-            name,
-            takes: param_type,
             default: Some(default),
-            says: description,
+            ..Param::required(name, param_type, description)
         }
     }
 
@@ -528,6 +537,14 @@ impl Param {
             takes: param_type,
             default: None,
             says: description,
+            meaning: match name.as_bytes() {
+                b"processes" => Some(Meaning::Size),
+                _ => None,
+            },
+            textbook: None,
+            searched: &[],
+            unit: None,
+            is_stated: false,
         }
     }
 

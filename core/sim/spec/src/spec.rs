@@ -5,7 +5,7 @@ use super::diagram::ClockLabels;
 use super::diagram::Phases;
 use super::exercises::ExerciseSettings;
 use super::http::HttpRoute;
-use super::params::Param;
+use super::params::{Meaning, Param};
 use super::workload_preset::WorkloadSettings;
 use crate::migrations::FormerName;
 use crate::{DiagramStyle, Program, ScreenHints};
@@ -93,6 +93,10 @@ pub struct TimerSpec {
     pub why: &'static str,
     /// Literature reference, or the technical term.
     pub source: &'static str,
+    /// What people read. Scripts and traces use `name`.
+    pub display_name: &'static str,
+    /// Whether it ends a wait that took too long.
+    pub is_timeout: bool,
 }
 
 impl TimerSpec {
@@ -105,6 +109,24 @@ impl TimerSpec {
             name,
             why: explanation,
             source,
+            display_name: name,
+            is_timeout: true,
+        }
+    }
+
+    /// For a timer whose name does not explain itself.
+    pub const fn shown_as(self, display_name: &'static str) -> TimerSpec {
+        TimerSpec {
+            display_name,
+            ..self
+        }
+    }
+
+    /// For a heartbeat, the time that a disk write takes and the like. They are drawn as local events.
+    pub const fn not_timeout(self) -> TimerSpec {
+        TimerSpec {
+            is_timeout: false,
+            ..self
         }
     }
 }
@@ -303,6 +325,22 @@ impl LabSpec {
 
     pub fn operation(&self, name: &str) -> Option<&'static Operation> {
         self.operations.iter().find(|o| o.name == name)
+    }
+
+    pub fn timer(&self, name: &str) -> Option<&'static TimerSpec> {
+        self.timers.iter().find(|timer| timer.name == name)
+    }
+
+    /// The settings with this meaning, in their order.
+    pub fn settings_with(&self, meaning: Meaning) -> impl Iterator<Item = &'static Param> + use<> {
+        self.setup
+            .iter()
+            .filter(move |param| param.meaning == Some(meaning))
+    }
+
+    /// The setting that counts the lab's main processes.
+    pub fn main_size(&self) -> Option<&'static Param> {
+        self.settings_with(Meaning::Size).next()
     }
 
     pub fn scenario(&self, id: &str) -> Option<&'static BuiltinScenario> {

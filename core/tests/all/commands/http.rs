@@ -8,10 +8,8 @@ use proptest::test_runner::RngSeed;
 
 const fn param(name: &'static str, takes: ParamType, default: Option<&'static str>) -> Param {
     Param {
-        name,
-        takes,
         default,
-        says: "",
+        ..Param::required(name, takes, "")
     }
 }
 

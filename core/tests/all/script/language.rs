@@ -10,7 +10,12 @@ fn every_lab_has_three_examples_that_break_no_rule() {
         .filter(|lab| !lab.script_profile().message_names.is_empty())
     {
         assert_eq!(lab.script_profile().examples.len(), 3);
-        for text in lab.script_profile().examples {
+        for text in lab
+            .script_profile()
+            .examples
+            .iter()
+            .map(|example| example.text)
+        {
             assert_eq!(compiled(text).notes, [""; 0], "{text}");
             let run = run(text);
             assert!(run.scenario().lab == *lab && !run.is_violated(), "{text}");

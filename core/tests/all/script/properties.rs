@@ -37,7 +37,7 @@ fn assert_round_trip(scenario: &Scenario) {
 fn examples() -> Vec<&'static str> {
     LABS.iter()
         .flat_map(|lab| lab.script_profile().examples)
-        .copied()
+        .map(|example| example.text)
         .collect()
 }
 

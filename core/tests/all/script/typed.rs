@@ -161,7 +161,7 @@ proptest! {
 
     #[test]
     fn decoration_does_not_change_a_run(
-        text in select(Vec::from_iter(LABS.iter().flat_map(|lab| lab.script_profile().examples))),
+        text in select(Vec::from_iter(LABS.iter().flat_map(|lab| lab.script_profile().examples).map(|example| example.text))),
         decorations in prop::collection::vec(decoration(), 7),
     ) {
         let mut typed = String::new();

@@ -21,27 +21,17 @@ pub(crate) enum ToyRequest {
     Ping(NodeId, String),
 }
 
-const TO_PARAM: Param = Param {
-    name: "to",
-    takes: ParamType::Node(&[]),
-    default: None,
-    says: "",
-};
-const TEXT_PARAM: Param = Param {
-    name: "says",
-    takes: ParamType::Text { max_bytes: 20 },
-    default: Some("\"ping\""),
-    says: "",
-};
-const DELAY_PARAM: Param = Param {
-    name: "in_ms",
-    takes: ParamType::Millis {
+const TO_PARAM: Param = Param::required("to", ParamType::Node(&[]), "");
+const TEXT_PARAM: Param = Param::new("says", ParamType::Text { max_bytes: 20 }, "\"ping\"", "");
+const DELAY_PARAM: Param = Param::new(
+    "in_ms",
+    ParamType::Millis {
         min_us: 1,
         max_us: 1 << 40,
     },
-    default: Some("10"),
-    says: "",
-};
+    "10",
+    "",
+);
 static PING_PARAMS: [Param; 2] = [TO_PARAM, TEXT_PARAM];
 static ARM_PARAMS: [Param; 1] = [DELAY_PARAM];
 

@@ -13,7 +13,7 @@ use lightcone_base::format::format_ms;
 use lightcone_base::json::millis_text;
 use lightcone_engine::story::is_drawing;
 use lightcone_protocol::{LaneRequest, SituationSetup};
-use lightcone_spec::{LinkChange, ParamType, Value};
+use lightcone_spec::{LinkChange, Meaning, ParamType, Value};
 use lightcone_split::split_point;
 use lightcone_trace::{Action, NodeId};
 
@@ -159,7 +159,11 @@ fn offer_longer_timeout(page: &mut Page, change: LinkChange) {
     let s = page.store.read();
     let (Some(delay), Some(field)) = (
         change.delay,
-        s.lab().script_profile().election_timeout_setting,
+        s.lab()
+            .spec()
+            .settings_with(Meaning::ElectionTimeout)
+            .next()
+            .map(|param| param.name),
     ) else {
         return;
     };

@@ -25,7 +25,7 @@ pub struct ProcessCount {
 
 impl ProcessCount {
     pub fn of(lab: &'static dyn Lab) -> Option<ProcessCount> {
-        let name = *lab.script_profile().size_settings.first()?;
+        let name = lab.spec().main_size()?.name;
         let empty = Scenario::empty(lab);
         let with = |count: &u32| empty.with_setup_field(name, &count.to_string()).ok();
         let choices = Vec::from_iter((1..=PROCESS_COUNT_MAX).filter(|count| with(count).is_some()));
@@ -49,10 +49,10 @@ impl ProcessCount {
 pub fn empty_script(lab: &dyn Lab, count: Option<u32>) -> String {
     let profile = lab.script_profile();
     let mut text = format!("lab {}\n", lab.spec().id);
-    if let Some((name, count)) = profile.size_settings.first().zip(count) {
-        text += &format!("set {name}={count}\n");
+    if let Some((size, count)) = lab.spec().main_size().zip(count) {
+        text += &format!("set {}={count}\n", size.name);
     }
-    let example = profile.examples.first().unwrap_or(&"");
+    let example = profile.examples.first().map_or("", |example| example.text);
     if let Some(seed) = example.lines().find(|line| line.starts_with("seed ")) {
         text += &format!("{seed}\n");
     }

@@ -12,7 +12,7 @@ use lightcone_base::sort::{set_of, sort_by_key};
 use lightcone_engine::Run;
 use lightcone_protocol::LaneRequest;
 use lightcone_scenario::Scenario;
-use lightcone_spec::{Operation, Param, ParamType, Value};
+use lightcone_spec::{Meaning, Operation, Param, ParamType, Value};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, MessageChange, MessageSelector, NodeId, RequestAction};
 use subjects::{subject_param, used_subjects};
@@ -198,8 +198,8 @@ fn running_server(
     client: NodeId,
     operation: &'static Operation,
 ) -> Option<(&'static Param, NodeId)> {
-    let name = s.lab().script_profile().server_argument?;
-    let param = operation.args.iter().find(|param| param.name == name)?;
+    let mut args = operation.args.iter();
+    let param = args.find(|param| param.meaning == Some(Meaning::Server))?;
     let all = 0..s.run().names().len() as NodeId;
     let (running, down): (Vec<NodeId>, Vec<NodeId>) = all
         .filter(|&node| can_name_role(param, s.run().role(node)))
@@ -257,7 +257,11 @@ pub struct AutomaticRequest {
 
 impl AutomaticRequest {
     pub fn of(s: &Session) -> Option<AutomaticRequest> {
-        let (setting, label, operation) = s.lab().script_profile().automatic_request?;
+        let mut params = s.lab().spec().setup.iter();
+        let (setting, label, operation) = params.find_map(|param| match param.meaning? {
+            Meaning::Automates { operation, label } => Some((param.name, label, operation)),
+            _ => None,
+        })?;
         let fields = &s.run().scenario().setup.fields;
         Some(AutomaticRequest {
             setting,
@@ -270,10 +274,10 @@ impl AutomaticRequest {
 
 /// The requests that the lab recommends for a process. A program recommends its first ones.
 pub fn common_options(s: &Session, node: NodeId, subject: Option<&str>) -> Vec<RequestOption> {
-    let common = s.lab().script_profile().common_requests;
+    let common = Vec::from_iter(s.lab().script_profile().menu_operations());
     let automatic = AutomaticRequest::of(s).filter(|automatic| automatic.is_on);
     let is_common = |operation: &Operation| {
-        (common.is_empty() || common.iter().any(|(name, _)| *name == operation.name))
+        (common.is_empty() || common.contains(&operation.name))
             && automatic.is_none_or(|automatic| automatic.operation != operation.name)
     };
     let mut options = options_among(s, node, subject, &is_common);
@@ -383,9 +387,9 @@ fn request_label(
     let word = |param: &'static Param| argument_word(scenario, param, value(param));
 
     // The lab may have a template, in which `$name` stands for an argument.
-    let common = scenario.lab.script_profile().common_requests;
+    let hints = scenario.lab.script_profile().operation(operation.name);
     if target_param.is_none()
-        && let Some((_, template)) = common.iter().find(|(name, _)| *name == operation.name)
+        && let Some(template) = hints.menu_label
     {
         let fill = |part: &str| match part.strip_prefix('$') {
             Some(name) => word(operation.args.iter().find(|param| param.name == name)?),

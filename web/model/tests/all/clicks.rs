@@ -203,7 +203,7 @@ fn new_raft_runs_start_with_one_candidate() {
         .split("```")
         .nth(1);
     let manual = manual.unwrap().split_once('\n').unwrap().1;
-    let example = lab.script_profile().examples[0];
+    let example = lab.script_profile().examples[0].text;
     for (text, elections) in [(&*empty_script(lab, None), 1), (example, 2), (manual, 2)] {
         let labels = fields(&scripted(text), "state", "label");
         let is_candidacy = |label: &&serde_json::Value| label.to_string().contains("candidate");

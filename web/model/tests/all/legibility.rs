@@ -148,7 +148,7 @@ fn introductions_and_example_scripts_are_legible() {
             let id = lab.spec().id;
             flaws.check_run(id, open(&format!("#lab={id}"), size));
             for (i, script) in lab.script_profile().examples.iter().enumerate() {
-                flaws.check_run(&format!("{id}, script {i}"), open_script(script, size));
+                flaws.check_run(&format!("{id}, script {i}"), open_script(script.text, size));
             }
         }
     }

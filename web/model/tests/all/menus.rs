@@ -43,17 +43,14 @@ fn profiles_name_only_what_their_labs_have() {
     for lab in LABS {
         let spec = lab.spec();
         let profile = lab.script_profile();
-        for (id, _) in profile.timer_names {
-            assert!(spec.timers.iter().any(|timer| timer.name == *id), "{id}");
-        }
-        for (name, label) in profile.common_requests {
-            let args = spec.operation(name).unwrap().args;
+        for hints in profile.operations {
+            let args = spec.operation(hints.name).unwrap().args;
+            let label = hints.menu_label.unwrap_or_default();
             for word in label.split(' ').filter_map(|word| word.strip_prefix('$')) {
                 assert!(args.iter().any(|param| param.name == word), "{label}");
             }
         }
-        assert_eq!(profile.example_twins.len(), profile.examples.len());
-        for id in profile.example_twins.iter().flatten() {
+        for id in profile.examples.iter().flat_map(|example| &example.twin) {
             let mut topics = spec.screen.topics.iter();
             assert!(topics.any(|topic| topic.scenarios.contains(id)), "{id}");
         }

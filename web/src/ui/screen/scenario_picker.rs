@@ -82,10 +82,9 @@ fn scripts(
     lab: &'static dyn Lab,
     twin: Option<&'static str>,
 ) -> impl Iterator<Item = &'static str> {
-    let profile = lab.script_profile();
-    let all = profile.examples.iter().enumerate();
-    all.filter(move |(index, _)| profile.example_twins.get(*index).unwrap_or(&None) == &twin)
-        .map(|(_, text)| *text)
+    let all = lab.script_profile().examples.iter();
+    all.filter(move |example| example.twin == twin)
+        .map(|example| example.text)
 }
 
 #[component]

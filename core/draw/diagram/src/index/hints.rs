@@ -17,6 +17,7 @@ use crate::tooltips::band_label;
 use lightcone_base::format::{capitalised, shorten};
 use lightcone_engine::{HintSource, HintedRecord, Run};
 use lightcone_protocol::{TrackHint, TrackOwner};
+use lightcone_spec::Meaning;
 use lightcone_trace::frame::{Band, Status};
 use lightcone_trace::hints::{
     BandHint, BandShape, CutHint, Hint, Hue, MessageHint, RunHints, Stroke,
@@ -259,11 +260,11 @@ impl HintTable {
             self.groups_need_overview = true;
         }
         let scenario = run.scenario();
-        if let Some(setting) = scenario.lab.script_profile().disk_time_setting {
+        if let Some(param) = scenario.lab.spec().settings_with(Meaning::DiskTime).next() {
             self.disk_us = scenario
                 .setup
                 .fields
-                .int(scenario.lab.spec().setup, setting);
+                .int(scenario.lab.spec().setup, param.name);
         }
 
         let process = ProcessHints {

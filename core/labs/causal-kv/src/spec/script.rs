@@ -2,7 +2,7 @@
 
 use crate::protocol::{ClientRequest, Message, Outcome, Version};
 use lightcone_base::json::Payload;
-use lightcone_protocol::{Answers, ScriptProfile};
+use lightcone_protocol::{Answers, MeasureSpec, OperationHints, ScriptExample, ScriptProfile};
 use std::sync::Arc;
 
 /// Other ways to write a request in a script, as (pattern, request). The first match wins.
@@ -78,8 +78,6 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.phrases = PHRASES;
     profile.process_nouns = &[("n|s|r|replica|server", "node"), ("c", "client")];
-    profile.background_kinds = &["anti-entropy"];
-    profile.size_settings = &["nodes", "clients"];
     profile.message_names = &[
         "Put",
         "Get",
@@ -93,36 +91,47 @@ pub(crate) const PROFILE: ScriptProfile = {
         "Repair",
     ];
     profile.examples = &[
-        include_str!("../../scripts/write-and-read.lightcone"),
-        include_str!("../../scripts/buffered-write.lightcone"),
-        include_str!("../../scripts/conflict.lightcone"),
+        ScriptExample {
+            text: include_str!("../../scripts/write-and-read.lightcone"),
+            twin: None,
+        },
+        ScriptExample {
+            text: include_str!("../../scripts/buffered-write.lightcone"),
+            twin: None,
+        },
+        ScriptExample {
+            text: include_str!("../../scripts/conflict.lightcone"),
+            twin: Some("conflict"),
+        },
     ];
-    profile.example_twins = &[None, None, Some("conflict")];
-    profile.common_requests = &[("put", "put $key = $value"), ("get", "get $key")];
-    profile.http_example_operations = &["put", "get", "delete", "status"];
+    profile.operations = const {
+        &[
+            OperationHints::new("put")
+                .http_example()
+                .in_menus("put $key = $value"),
+            OperationHints::new("get")
+                .http_example()
+                .in_menus("get $key"),
+            OperationHints::new("delete").http_example(),
+            OperationHints::new("status").http_example(),
+        ]
+    };
     profile.http_example_values = &[("key", "\"x\""), ("value", "1"), ("client_id", "\"alice\"")];
     profile.key_fields = &["key", "keys", "values", "writes"];
-    profile.server_argument = Some("node");
     profile.subject = Some(("key", "Key"));
-    profile.timer_names = &[("check", "buffer check"), ("wait", "dependency wait")];
     profile.experiments = &[
         include_str!("../../experiments/writes.lightcone"),
         include_str!("../../experiments/repair.lightcone"),
     ];
     profile.answers = Answers::Replies;
-    profile.measures = &[
-        ("hold-back-time", "Mean hold-back time", "ms"),
-        ("writes_held", "Writes held back now", ""),
-        ("questions", "Client requests", ""),
-        ("questions_waiting", "Requests waiting at nodes", ""),
-    ];
-    profile.searched_settings = &[
-        ("nodes", &["2", "4"]),
-        ("clients", &["1", "3"]),
-        ("wait_ms", &["0", "40"]),
-        ("anti_entropy_ms", &["30", "600"]),
-        ("answer_ms", &["60", "600"]),
-    ];
+    profile.measures = const {
+        &[
+            MeasureSpec::new("hold-back-time", "Mean hold-back time", "ms"),
+            MeasureSpec::new("writes_held", "Writes held back now", ""),
+            MeasureSpec::new("questions", "Client requests", ""),
+            MeasureSpec::new("questions_waiting", "Requests waiting at nodes", ""),
+        ]
+    };
     profile
 };
 

@@ -3,6 +3,7 @@
 //! A cache's own counters advance with its input, so they include whatever a crash in mid-step
 //! cancels. The meter therefore counts from the trace's records instead.
 
+use super::panels::charts;
 use super::panels::charts::BUS_BUSY;
 use crate::protocol::note::{ChangeCause, LineChange, ServedAccess};
 use crate::protocol::stats::{CacheStats, named_transition_counts};
@@ -97,6 +98,10 @@ impl CacheMeter {
 }
 
 impl Meter<Mesi> for CacheMeter {
+    fn samples(&self, note: &Note) -> Vec<Sample> {
+        charts::samples(note)
+    }
+
     fn observe(
         &mut self,
         cx: &CheckContext<'_, Mesi>,

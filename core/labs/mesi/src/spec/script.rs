@@ -1,7 +1,7 @@
 //! The lab's part in the script language.
 
 use crate::protocol::Message;
-use lightcone_protocol::{Answers, ScriptProfile};
+use lightcone_protocol::{Answers, MeasureSpec, OperationHints, ScriptExample, ScriptProfile};
 
 const PHRASES: &[(&str, &str)] = &[
     ("r", "read x"),
@@ -45,9 +45,6 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.phrases = PHRASES;
     profile.process_nouns = &[("p|cpu|core|processor|process", "C")];
-    profile.size_settings = &["caches"];
-    profile.stated_settings = &["lines", "size", "ways", "line"];
-    profile.implied_flag = Some(("size", "decimal_addresses"));
     profile.delay_us = 2_000;
     profile.message_names = &[
         "BusRd",
@@ -62,51 +59,60 @@ pub(crate) const PROFILE: ScriptProfile = {
         "Done",
     ];
     profile.examples = &[
-        include_str!("../../scripts/four-states.lightcone"),
-        include_str!("../../scripts/eviction.lightcone"),
-        include_str!("../../scripts/two-upgrades.lightcone"),
+        ScriptExample {
+            text: include_str!("../../scripts/four-states.lightcone"),
+            twin: Some("intro"),
+        },
+        ScriptExample {
+            text: include_str!("../../scripts/eviction.lightcone"),
+            twin: Some("lru"),
+        },
+        ScriptExample {
+            text: include_str!("../../scripts/two-upgrades.lightcone"),
+            twin: Some("upgrade-race"),
+        },
     ];
-    profile.example_twins = &[Some("intro"), Some("lru"), Some("upgrade-race")];
-    profile.common_requests = &[("read", "read $key"), ("write", "write $value to $key")];
-    profile.http_example_operations = &["read", "write", "status", "metrics"];
+    profile.operations = const {
+        &[
+            OperationHints::new("read")
+                .http_example()
+                .in_menus("read $key"),
+            OperationHints::new("write")
+                .http_example()
+                .in_menus("write $value to $key"),
+            OperationHints::new("status").http_example(),
+            OperationHints::new("metrics").http_example(),
+        ]
+    };
     profile.http_example_values = &[("key", "\"x\""), ("value", "1")];
     profile.key_fields = &["key", "keys", "line", "waits_for", "memory"];
     profile.subject = Some(("key", "Address"));
     profile.has_sequential_requests = true;
-    profile.timer_names = &[("turn", "bus phase")];
     profile.experiments = &[
         include_str!("../../experiments/cache-size.lightcone"),
         include_str!("../../experiments/protocols.lightcone"),
     ];
-    profile.setting_units = &[("size", "bytes"), ("line", "bytes")];
     profile.answers = Answers::Replies;
-    profile.measures = &[
-        ("hit_percent", "Hit ratio", "%"),
-        ("bus_transactions", "Bus transactions", ""),
-        ("bus_busy_percent", "Bus utilisation", "%"),
-        ("bus_busy_us", "Bus busy time", "ms"),
-        ("bus_rd", "BusRd transactions", ""),
-        ("bus_rdx", "BusRdX transactions", ""),
-        ("bus_upgr", "BusUpgr transactions", ""),
-        ("bus_wr", "BusWr transactions", ""),
-        ("bus_upd", "BusUpd transactions", ""),
-        ("bus_rescue", "Rescue transactions", ""),
-        ("bus_write_back", "WriteBack transactions", ""),
-        ("flushes", "Flushes", ""),
-        ("write_backs", "WriteBacks and flushes", ""),
-        ("cache_to_cache", "Cache-to-cache transfers", ""),
-        ("cache_lines", "Cache lines in use", ""),
-        ("cache_places", "Cache lines in total", ""),
-    ];
-    profile.searched_settings = &[
-        ("caches", &["2", "4"]),
-        ("lines", &["1", "2"]),
-        ("size", &["128", "256"]),
-        ("bus_ms", &["0", "10"]),
-        ("memory_ms", &["0", "50"]),
-        ("transfer_ms", &["0", "20"]),
-        ("retry_ms", &["30"]),
-    ];
+    profile.measures = const {
+        &[
+            MeasureSpec::new("hit_percent", "Hit ratio", "%"),
+            MeasureSpec::new("bus_transactions", "Bus transactions", ""),
+            MeasureSpec::new("bus_busy_percent", "Bus utilisation", "%"),
+            MeasureSpec::new("bus_busy_us", "Bus busy time", "ms"),
+            MeasureSpec::new("bus_rd", "BusRd transactions", ""),
+            MeasureSpec::new("bus_rdx", "BusRdX transactions", ""),
+            MeasureSpec::new("bus_upgr", "BusUpgr transactions", ""),
+            MeasureSpec::new("bus_wr", "BusWr transactions", ""),
+            MeasureSpec::new("bus_upd", "BusUpd transactions", ""),
+            MeasureSpec::new("bus_rescue", "Rescue transactions", ""),
+            MeasureSpec::new("bus_write_back", "WriteBack transactions", ""),
+            MeasureSpec::new("flushes", "Flushes", ""),
+            MeasureSpec::new("write_backs", "WriteBacks and flushes", ""),
+            MeasureSpec::new("cache_to_cache", "Cache-to-cache transfers", ""),
+            MeasureSpec::new("cache_lines", "Cache lines in use", ""),
+            MeasureSpec::new("cache_places", "Cache lines in total", ""),
+        ]
+    };
     profile
 };
 

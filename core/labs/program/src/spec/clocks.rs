@@ -8,12 +8,12 @@ use serde::Deserialize;
 use std::collections::BTreeMap;
 
 /// Its default is the program's `CLOCKS`.
-pub(crate) const CLOCKS_SETTING: Param = Param {
-    name: "clocks",
-    takes: ParamType::Json,
-    default: Some("{}"),
-    says: r#"The clocks that are not exact, such as {"P2": {"offset_ms": 40, "drift": 0.01}}."#,
-};
+pub(crate) const CLOCKS_SETTING: Param = Param::new(
+    "clocks",
+    ParamType::Json,
+    "{}",
+    r#"The clocks that are not exact, such as {"P2": {"offset_ms": 40, "drift": 0.01}}."#,
+);
 
 /// Enough for milliseconds since 1970.
 const OFFSET_MS_MAX: f64 = 1e13;

@@ -1,9 +1,8 @@
 //! A program's part in the script language.
 
-use super::PROCESSES_SETTING;
 use crate::protocol::setup::ProgramLab;
 use lightcone_base::json::JsonValue;
-use lightcone_protocol::{Answers, OrderedRecords, ScriptProfile};
+use lightcone_protocol::{Answers, MeasureSpec, OrderedRecords, ScriptProfile};
 use lightcone_spec::{Delay, LinkChange, LinkSettings};
 
 /// Other ways to write a request in a script, as (pattern, request). The first match wins.
@@ -56,11 +55,13 @@ const PHRASES: &[(&str, &str)] = &[
 
 pub(crate) fn profile(lab: &ProgramLab) -> ScriptProfile {
     let mut profile = ScriptProfile::DEFAULT;
-    profile.measures = &[(
-        "convergence-time",
-        "Time until the last result or change of state",
-        "ms",
-    )];
+    profile.measures = const {
+        &[MeasureSpec::new(
+            "convergence-time",
+            "Time until the last result or change of state",
+            "ms",
+        )]
+    };
     profile.phrases = PHRASES;
     profile.process_nouns = &[
         ("process|node", "P"),
@@ -70,13 +71,6 @@ pub(crate) fn profile(lab: &ProgramLab) -> ScriptProfile {
     let description = lab.description;
     if description.counts_all_requests {
         profile.answers = Answers::Replies;
-    }
-    let is_count = description
-        .default_processes
-        .as_ref()
-        .is_some_and(|json| json.parse::<u32>().is_ok());
-    if !is_count || description.has_setting(PROCESSES_SETTING.name) {
-        profile.size_settings = &[];
     }
     let fixed = LinkSettings {
         delay: Delay::Constant(profile.delay_us),

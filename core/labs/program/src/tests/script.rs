@@ -29,14 +29,13 @@ fn the_profile_follows_the_declarations() {
         ),
         ("FAULTS = ['crash']", (10_000, true, 1)),
     ] {
-        let profile = load(&format!("{declarations}{PROGRAM}"))
-            .unwrap()
-            .script_profile();
+        let lab = load(&format!("{declarations}{PROGRAM}")).unwrap();
+        let profile = lab.script_profile();
         assert_eq!(
             (
                 profile.delay_us,
                 profile.needs_fifo,
-                profile.size_settings.len()
+                lab.spec().main_size().iter().count()
             ),
             expected,
             "{declarations}"

@@ -1,9 +1,9 @@
 //! The lab's part in the script language.
 
 use crate::protocol::{BrokerReply, ClientRequest, ControlKind, Message, StoredMessage};
-use lightcone_protocol::{Answers, ScriptProfile};
+use lightcone_protocol::{Answers, MeasureSpec, OperationHints, ScriptExample, ScriptProfile};
 
-const DELIVERY_MESSAGE: &str = "Deliver";
+pub(crate) const DELIVERY_MESSAGE: &str = "Deliver";
 
 /// Other ways to write a request in a script, as (pattern, request). The first match wins.
 ///
@@ -64,12 +64,8 @@ pub(crate) const PROFILE: ScriptProfile = {
         ("deliveries", "Deliveries"),
         ("positions", "Positions"),
     ];
-    profile.delivery_message = Some(DELIVERY_MESSAGE);
-    profile.timely_operations = &["ack", "nack", "extend"];
     profile.phrases = PHRASES;
     profile.process_nouns = &[("c|worker", "w")];
-    profile.size_settings = &["brokers", "producers", "consumers"];
-    profile.stated_settings = &["replicas", "min_replicas", "visibility_ms", "max_receives"];
     profile.message_names = &[
         "Produce",
         "Consume",
@@ -93,69 +89,69 @@ pub(crate) const PROFILE: ScriptProfile = {
         "Fetch",
     ];
     profile.examples = &[
-        include_str!("../../scripts/produce-and-consume.lightcone"),
-        include_str!("../../scripts/redelivery.lightcone"),
-        include_str!("../../scripts/join.lightcone"),
+        ScriptExample {
+            text: include_str!("../../scripts/produce-and-consume.lightcone"),
+            twin: Some("round-trip"),
+        },
+        ScriptExample {
+            text: include_str!("../../scripts/redelivery.lightcone"),
+            twin: Some("intro"),
+        },
+        ScriptExample {
+            text: include_str!("../../scripts/join.lightcone"),
+            twin: Some("ring-join"),
+        },
     ];
-    profile.example_twins = &[Some("round-trip"), Some("intro"), Some("ring-join")];
-    profile.common_requests = &[
-        ("produce", "produce $message to $queue"),
-        ("consume", "consume from $queue"),
-        ("ack", "acknowledge its last message"),
-        ("leave", "leave the ring"),
-    ];
-    profile.automatic_request = Some(("auto_ack", "Acknowledge automatically", "ack"));
-    profile.http_example_operations = &["produce", "consume", "ack", "status"];
+    profile.operations = const {
+        &[
+            OperationHints::new("produce")
+                .http_example()
+                .in_menus("produce $message to $queue"),
+            OperationHints::new("consume")
+                .http_example()
+                .in_menus("consume from $queue"),
+            OperationHints::new("ack")
+                .http_example()
+                .in_menus("acknowledge its last message")
+                .timely(),
+            OperationHints::new("leave").in_menus("leave the ring"),
+            OperationHints::new("nack").timely(),
+            OperationHints::new("extend").timely(),
+            OperationHints::new("status").http_example(),
+        ]
+    };
     profile.http_example_values = &[
         ("queue", "\"jobs\""),
         ("message", "\"hello\""),
         ("consumer_id", "\"worker\""),
     ];
-    profile.disk_time_setting = Some("disk_ms");
     profile.key_fields = &["queue"];
     profile.subject = Some(("queue", "Queue"));
-    profile.timer_names = &[
-        ("disk", "disk write"),
-        ("work", "processing"),
-        ("delay", "delivery delay"),
-    ];
     profile.experiments = &[
         include_str!("../../experiments/balance.lightcone"),
         include_str!("../../experiments/lag.lightcone"),
     ];
     profile.answers = Answers::Replies;
-    profile.measures = &[
-        ("delivery_us_mean", "Mean time to delivery", "ms"),
-        ("processed_a_second", "Processing rate", "messages/s"),
-        ("peak-lag", "Peak consumer lag", ""),
-        ("peak-depth", "Peak queue depth", ""),
-        ("lag", "Consumer lag now", ""),
-        ("depth", "Queue depth", ""),
-        (
-            "balance_percent",
-            "Largest share of one fixed ring, relative to the mean",
-            "%",
-        ),
-        ("duplicates", "Processed again", ""),
-        ("acked", "Acknowledged", ""),
-        ("acks_refused", "Acknowledgements refused", ""),
-        ("dead", "Dead letters", ""),
-        ("members", "Brokers on the ring", ""),
-    ];
-    profile.searched_settings = &[
-        ("brokers", &["2", "4"]),
-        ("producers", &["1"]),
-        ("consumers", &["1", "3"]),
-        ("members", &["2"]),
-        ("replicas", &["1", "3"]),
-        ("visibility_ms", &["20", "100", "1000"]),
-        ("max_receives", &["0", "1", "2"]),
-        ("process_ms", &["0", "200"]),
-        ("disk_ms", &["1", "40", "200"]),
-        ("heartbeat_ms", &["30"]),
-        ("suspect_ms", &["150"]),
-        ("min_replicas", &["1", "2"]),
-    ];
+    profile.measures = const {
+        &[
+            MeasureSpec::new("delivery_us_mean", "Mean time to delivery", "ms"),
+            MeasureSpec::new("processed_a_second", "Processing rate", "messages/s"),
+            MeasureSpec::new("peak-lag", "Peak consumer lag", ""),
+            MeasureSpec::new("peak-depth", "Peak queue depth", ""),
+            MeasureSpec::new("lag", "Consumer lag now", ""),
+            MeasureSpec::new("depth", "Queue depth", ""),
+            MeasureSpec::new(
+                "balance_percent",
+                "Largest share of one fixed ring, relative to the mean",
+                "%",
+            ),
+            MeasureSpec::new("duplicates", "Processed again", ""),
+            MeasureSpec::new("acked", "Acknowledged", ""),
+            MeasureSpec::new("acks_refused", "Acknowledgements refused", ""),
+            MeasureSpec::new("dead", "Dead letters", ""),
+            MeasureSpec::new("members", "Brokers on the ring", ""),
+        ]
+    };
     profile
 };
 

@@ -22,7 +22,7 @@ struct Cluster<'a> {
     round_us: u64,
 }
 
-/// See [`Presentation::routine_period_us`](lightcone_protocol::Presentation::routine_period_us).
+/// See [`Extensions::routine_period_us`](lightcone_protocol::Extensions::routine_period_us).
 pub(crate) fn period_us(
     ctx: &Ctx,
     processes: &[ProcessView<'_, RaftLock>],

@@ -4,7 +4,10 @@ use crate::protocol::server::noop;
 use crate::protocol::{
     ClientReply, ClientRequest, Command, Message, RaftLock, Role, as_client, as_server,
 };
-use lightcone_protocol::{Answers, DynamicRole, LaneRequest, ProcessView, ScriptProfile};
+use lightcone_protocol::{
+    Answers, DynamicRole, LaneRequest, MeasureSpec, OperationHints, ProcessView, ScriptExample,
+    ScriptProfile,
+};
 
 const PHRASES: &[(&str, &str)] = &[
     (
@@ -64,14 +67,6 @@ pub(crate) const PROFILE: ScriptProfile = {
     profile.phrases = PHRASES;
     profile.process_nouns = &[("n|node", "S"), ("c|", "client_")];
     profile.combined_view = Some(("Votes and logs", &["Votes", "Logs"]));
-    profile.textbook_settings = &[
-        ("prevote", "false"),
-        ("check_quorum", "false"),
-        ("stay_candidate", "true"),
-    ];
-    profile.state_settings = &["logs", "terms", "votes", "commits"];
-    profile.size_settings = &["servers", "clients"];
-    profile.stated_settings = &["lease_ms"];
     profile.message_names = &[
         "RequestVote",
         "Vote",
@@ -91,16 +86,32 @@ pub(crate) const PROFILE: ScriptProfile = {
         "Reply",
     ];
     profile.examples = &[
-        include_str!("../../scripts/leader-crash.lightcone"),
-        include_str!("../../scripts/split-vote.lightcone"),
-        include_str!("../../scripts/log-repair.lightcone"),
+        ScriptExample {
+            text: include_str!("../../scripts/leader-crash.lightcone"),
+            twin: None,
+        },
+        ScriptExample {
+            text: include_str!("../../scripts/split-vote.lightcone"),
+            twin: Some("tie"),
+        },
+        ScriptExample {
+            text: include_str!("../../scripts/log-repair.lightcone"),
+            twin: None,
+        },
     ];
-    profile.example_twins = &[None, Some("tie"), None];
-    profile.common_requests = &[
-        ("acquire", "acquire lock $resource_id"),
-        ("release", "release lock $resource_id"),
-    ];
-    profile.http_example_operations = &["acquire", "release", "locks", "metrics"];
+    profile.operations = const {
+        &[
+            OperationHints::new("acquire")
+                .http_example()
+                .in_menus("acquire lock $resource_id"),
+            OperationHints::new("release")
+                .http_example()
+                .in_menus("release lock $resource_id"),
+            OperationHints::new(noop::OPERATION).unsearched(),
+            OperationHints::new("locks").http_example(),
+            OperationHints::new("metrics").http_example(),
+        ]
+    };
     profile.http_example_values = &[
         ("resource_id", "\"printer\""),
         ("lock_type", "\"exclusive\""),
@@ -108,60 +119,30 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.key_fields = &["resource_id", "resource_ids"];
     profile.subject = Some(("resource_id", "Lock"));
-    profile.timer_names = &[
-        ("quorum", "quorum check"),
-        ("transfer", "leadership transfer"),
-        ("keepalive", "lease renewal"),
-        ("hold", "lock release"),
-        ("catchup", "catch-up"),
-    ];
     profile.experiments = &[
         include_str!("../../experiments/election.lightcone"),
         include_str!("../../experiments/split-votes.lightcone"),
         include_str!("../../experiments/load.lightcone"),
     ];
-    profile.unsearched_operations = &[noop::OPERATION];
-    profile.election_timeout_setting = Some("election_ms");
-    profile.idle_measures = &[
-        "time-without-leader",
-        "availability_percent",
-        "election_us_mean",
-        "consensus_us_mean",
-        "elections",
-        "requests_between_servers",
-    ];
-    profile.reports_routine = true;
-    profile.whole_run_measures = &[
-        "availability_percent",
-        "requests_between_servers",
-        "messages_a_command",
-        "messages_a_command_percent",
-    ];
     profile.answers = Answers::Replies;
-    profile.measures = &[
-        ("time-without-leader", "Time without a leader", "ms"),
-        ("availability_percent", "Availability", "%"),
-        ("election_us_mean", "Mean election time", "ms"),
-        ("consensus_us_mean", "Mean time to commit", "ms"),
-        ("acquisition_us_mean", "Mean time to grant a lock", "ms"),
-        ("elections", "Leaders elected", ""),
-        ("acquisitions", "Locks granted", ""),
-        ("messages_a_command", "RPCs per command", ""),
-        ("messages_a_command_percent", "RPCs per 100 commands", ""),
-        ("requests_between_servers", "RPCs between servers", ""),
-    ];
-    profile.searched_settings = &[
-        ("servers", &["2", "3", "3", "3", "4"]),
-        ("clients", &["1", "2", "4"]),
-        ("voters", &["2", "3"]),
-        // With fewer, a removed server can depose every leader before the removal is replicated,
-        // unless CheckQuorum prevents it (thesis 4.2.3).
-        ("max_append_entries", &["8"]),
-        ("snapshot_every", &["2", "5"]),
-        ("lease_ms", &["400", "700", "1000"]),
-        ("wait_ms", &["100", "300"]),
-        ("retry_ms", &["80"]),
-    ];
+    profile.measures = const {
+        &[
+            MeasureSpec::new("time-without-leader", "Time without a leader", "ms").idle(),
+            MeasureSpec::new("availability_percent", "Availability", "%")
+                .idle()
+                .whole_run(),
+            MeasureSpec::new("election_us_mean", "Mean election time", "ms").idle(),
+            MeasureSpec::new("consensus_us_mean", "Mean time to commit", "ms").idle(),
+            MeasureSpec::new("acquisition_us_mean", "Mean time to grant a lock", "ms"),
+            MeasureSpec::new("elections", "Leaders elected", "").idle(),
+            MeasureSpec::new("acquisitions", "Locks granted", ""),
+            MeasureSpec::new("messages_a_command", "RPCs per command", "").whole_run(),
+            MeasureSpec::new("messages_a_command_percent", "RPCs per 100 commands", "").whole_run(),
+            MeasureSpec::new("requests_between_servers", "RPCs between servers", "")
+                .idle()
+                .whole_run(),
+        ]
+    };
     profile
 };
 

@@ -4,6 +4,7 @@
 //! Neither is a violation. A paused holder cannot know that its session has expired, and the file
 //! cannot reject a late append until it has seen the new holder's token.
 
+use super::panels::charts;
 use crate::checks::locks::LiveLockNodes;
 use crate::protocol::note::{ConnectionStatus, LockNote, LockStatus, SessionEvent};
 use crate::protocol::setup::LockMode;
@@ -118,6 +119,10 @@ impl ClientViewMetrics {
 }
 
 impl Meter<ZkLock> for ClientViewMetrics {
+    fn samples(&self, note: &Note) -> Vec<Sample> {
+        charts::samples(note)
+    }
+
     fn observe(
         &mut self,
         cx: &CheckContext<'_, ZkLock>,

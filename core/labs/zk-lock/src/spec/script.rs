@@ -5,7 +5,10 @@ use crate::protocol::tree::{self, Op, TreeChange};
 use crate::protocol::{
     Message, OpResult, Push, ServerState, ToClient, ToServer, Zab, ZkLock, as_client, as_server,
 };
-use lightcone_protocol::{Answers, DynamicRole, LaneRequest, ProcessView, ScriptProfile};
+use lightcone_protocol::{
+    Answers, DynamicRole, LaneRequest, MeasureSpec, OperationHints, ProcessView, ScriptExample,
+    ScriptProfile,
+};
 
 const PHRASES: &[(&str, &str)] = &[
     (
@@ -69,8 +72,6 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.phrases = PHRASES;
     profile.process_nouns = &[("s", "zk")];
-    profile.size_settings = &["servers", "clients"];
-    profile.stated_settings = &["session_ms"];
     profile.delay_us = 5_000;
     profile.message_names = &[
         "Vote",
@@ -108,49 +109,44 @@ pub(crate) const PROFILE: ScriptProfile = {
         "Close",
     ];
     profile.examples = &[
-        include_str!("../../scripts/queue.lightcone"),
-        include_str!("../../scripts/holder-crash.lightcone"),
-        include_str!("../../scripts/counter.lightcone"),
+        ScriptExample {
+            text: include_str!("../../scripts/queue.lightcone"),
+            twin: None,
+        },
+        ScriptExample {
+            text: include_str!("../../scripts/holder-crash.lightcone"),
+            twin: Some("intro"),
+        },
+        ScriptExample {
+            text: include_str!("../../scripts/counter.lightcone"),
+            twin: None,
+        },
     ];
-    profile.example_twins = &[None, Some("intro"), None];
-    profile.common_requests = &[
-        ("lock", "acquire the lock"),
-        ("unlock", "release the lock"),
-        ("increment", "increment the counter"),
-    ];
+    profile.operations = const {
+        &[
+            OperationHints::new("lock").in_menus("acquire the lock"),
+            OperationHints::new("unlock").in_menus("release the lock"),
+            OperationHints::new("increment").in_menus("increment the counter"),
+        ]
+    };
     profile.key_fields = &["path", "created", "changed"];
     profile.subject = Some(("path", "Lock"));
-    profile.timer_names = &[
-        ("decide", "election result"),
-        ("patience", "leader contact"),
-        ("tick", "heartbeat"),
-        ("expiry", "session check"),
-        ("silence", "connection"),
-        ("timeout", "lock request"),
-        ("file", "file access"),
-    ];
     profile.experiments = &[
         include_str!("../../experiments/herd.lightcone"),
         include_str!("../../experiments/session.lightcone"),
     ];
     profile.answers = Answers::Replies;
-    profile.measures = &[
-        ("waiting_us_mean", "Mean wait for a lock", "ms"),
-        ("holding_us_mean", "Mean time holding a lock", "ms"),
-        ("handover_us_mean", "Mean handover time", "ms"),
-        ("watch_notifications", "Watches fired", ""),
-        ("grants", "Locks granted", ""),
-        ("double_beliefs", "Conflicts between lock holders", ""),
-        ("double_belief_us", "Time with conflicting holders", "ms"),
-    ];
-    profile.searched_settings = &[
-        ("servers", &["1", "5"]),
-        ("clients", &["1", "2", "2", "4"]),
-        ("session_ms", &["800", "1200", "6000"]),
-        ("work_ms", &["1", "200"]),
-        ("snapshot_every", &["2", "5"]),
-        ("retry_ms", &["80", "500"]),
-    ];
+    profile.measures = const {
+        &[
+            MeasureSpec::new("waiting_us_mean", "Mean wait for a lock", "ms"),
+            MeasureSpec::new("holding_us_mean", "Mean time holding a lock", "ms"),
+            MeasureSpec::new("handover_us_mean", "Mean handover time", "ms"),
+            MeasureSpec::new("watch_notifications", "Watches fired", ""),
+            MeasureSpec::new("grants", "Locks granted", ""),
+            MeasureSpec::new("double_beliefs", "Conflicts between lock holders", ""),
+            MeasureSpec::new("double_belief_us", "Time with conflicting holders", "ms"),
+        ]
+    };
     profile
 };
 

@@ -62,7 +62,7 @@ pub(super) fn draw_setup(base: &Scenario, rng: &mut Rng) -> Setup {
 
 fn draw_unchecked_setup(base: &Scenario, rng: &mut Rng) -> Setup {
     let params = base.lab.spec().setup;
-    let profile = base.lab.script_profile();
+
     let is_textbook = rng.percent(TEXTBOOK_PERCENT);
     let percent = pick(SETTING_PERCENTS, rng).expect("the list is not empty");
     let mut setup = base.setup.clone();
@@ -70,10 +70,9 @@ fn draw_unchecked_setup(base: &Scenario, rng: &mut Rng) -> Setup {
         if base.setup.fields.explicit_value(param.name).is_some() {
             continue;
         }
-        let mut textbook = profile.textbook_settings.iter();
-        let value = match textbook.find(|(name, _)| *name == param.name) {
-            Some((_, json)) if is_textbook => Some(read_setting(param, json)),
-            _ if rng.percent(percent) => pick(setting_values(base, param), rng),
+        let value = match param.textbook {
+            Some(json) if is_textbook => Some(read_setting(param, json)),
+            _ if rng.percent(percent) => pick(setting_values(param), rng),
             _ => None,
         };
         if let Some(value) = value {
@@ -84,10 +83,9 @@ fn draw_unchecked_setup(base: &Scenario, rng: &mut Rng) -> Setup {
 }
 
 /// The values that the lab lists for a setting, or else all of a small set.
-fn setting_values(base: &Scenario, param: &Param) -> Vec<Value> {
-    let mut listed = base.lab.script_profile().searched_settings.iter();
-    if let Some((_, values)) = listed.find(|(name, _)| *name == param.name) {
-        return Vec::from_iter(values.iter().map(|json| read_setting(param, json)));
+fn setting_values(param: &Param) -> Vec<Value> {
+    if !param.searched.is_empty() {
+        return Vec::from_iter(param.searched.iter().map(|json| read_setting(param, json)));
     }
     match param.takes {
         ParamType::Bool => vec![Value::Bool(false), Value::Bool(true)],

@@ -123,11 +123,10 @@ impl ScenarioBuilder {
         self.play_out(from_us, None).map(|end| end.at_us)
     }
 
-    /// The longest delay, if the lab can tell from its state that only routine remains.
+    /// The longest delay, if the network lets a lab tell from its state that only routine remains.
     fn routine_delay_us(&self) -> Option<u64> {
         let network = self.scenario.network;
-        let is_predictable = self.scenario.lab.script_profile().reports_routine
-            && !self.has_changed_timing
+        let is_predictable = !self.has_changed_timing
             && self.scenario.setup.broken.is_empty()
             && self.scenario.setup.hold_periods().is_empty()
             && network.loss_ppm == 0
@@ -155,7 +154,7 @@ impl ScenarioBuilder {
         };
         let run = self.advance_to(from_us)?;
         run.head.clear_finished_plan(&mut run.plan);
-        if !run.head.is_undisturbed(&run.plan) {
+        if !run.store.machine.reports_routine() || !run.head.is_undisturbed(&run.plan) {
             play_out.routine_delay_us = None;
         }
         if run.store.machine.interrupt().is_some() {

@@ -1,7 +1,7 @@
 //! Labels, explanations and data of a run's records and messages.
 
 use super::Run;
-use lightcone_protocol::{MarkedRequests, ReplyStatus};
+use lightcone_protocol::{MarkedRequests, MessageFacts, ReplyStatus};
 use lightcone_spec::Sample;
 use lightcone_trace::frame::Ballot;
 use lightcone_trace::{Action, Detail, MessageId, NodeId, Record, RecordId, RecordKind};
@@ -30,10 +30,12 @@ impl Run {
     /// Whether a record is the expiry of a timer that is no timeout, such as the end of a disk
     /// write.
     pub fn is_plain_timer(&self, record: &Record) -> bool {
-        match self.store.detail(record) {
-            Some(Detail::Timer(timer, _)) => !self.store.machine.is_timeout(*timer),
-            _ => false,
-        }
+        let Some(Detail::Timer(timer, _)) = self.store.detail(record) else {
+            return false;
+        };
+        let name = self.store.machine.timer_name(*timer);
+        let timer = self.scenario.lab.spec().timer(name);
+        timer.is_some_and(|timer| !timer.is_timeout)
     }
 
     /// The protocol's clock before and after a record, for display.
@@ -48,7 +50,8 @@ impl Run {
         let note = self.store.note(self.store.trace.record(id))?;
         self.store
             .machine
-            .own_clock(note)
+            .note_facts(note)
+            .own_clock
             .map(|(before, after)| (before.to_vec(), after.to_vec()))
     }
 
@@ -98,19 +101,25 @@ impl Run {
 
     pub(crate) fn request_marks(&self, record: &Record) -> &[(MarkedRequests, ReplyStatus)] {
         let note = self.store.note(record);
-        note.map_or(&[], |note| self.store.machine.request_marks(note))
+        note.map_or(&[], |note| {
+            self.store.machine.note_facts(note).request_marks
+        })
     }
 
     /// The line of the program that produced a record.
     pub fn source_line(&self, id: RecordId) -> Option<u32> {
         self.store
             .machine
-            .source_line(self.store.note(self.store.trace.record(id))?)
+            .note_facts(self.store.note(self.store.trace.record(id))?)
+            .source_line
     }
 
     /// The lab's short name for a notable record.
     pub fn milestone(&self, record: &Record) -> Option<&'static str> {
-        self.store.machine.milestone(self.store.note(record)?)
+        self.store
+            .machine
+            .note_facts(self.store.note(record)?)
+            .milestone
     }
 
     /// Explanations of a record, each with the record it belongs to and a literature reference.
@@ -170,8 +179,15 @@ impl Run {
     pub fn application_message(&self, id: RecordId) -> Option<(u16, u64)> {
         let record = self.store.trace.record(id);
         match record.kind {
-            RecordKind::Send | RecordKind::Receive => self.store.machine.item_sent(record.message),
-            RecordKind::Deliver => self.store.machine.item_delivered(self.store.note(record)?),
+            RecordKind::Send | RecordKind::Receive => {
+                self.store.machine.message_facts(record.message).item
+            }
+            RecordKind::Deliver => {
+                self.store
+                    .machine
+                    .note_facts(self.store.note(record)?)
+                    .delivered_item
+            }
             _ => None,
         }
     }
@@ -180,14 +196,13 @@ impl Run {
     pub fn discards_item(&self, record: &Record) -> bool {
         self.store
             .note(record)
-            .is_some_and(|note| self.store.machine.discards_item(note))
+            .is_some_and(|note| self.store.machine.note_facts(note).discards_item)
     }
 
     /// A record's samples for the lab's series. Ask in the order of the trace: going back reads all
     /// earlier records again.
     pub fn samples(&self, id: RecordId) -> Vec<Sample> {
-        let metered = self.store.machine.metered_samples(self.store.records(), id);
-        metered.into_iter().chain(self.note_samples(id)).collect()
+        self.store.machine.metered_samples(self.store.records(), id)
     }
 
     /// All samples up to the cursor with their times, oldest first.
@@ -195,24 +210,14 @@ impl Run {
         let trace = self.trace();
         let now_us = self.now_us();
         let end = self.position().min(trace.len());
-        let (mut samples, open) =
-            self.store
-                .machine
-                .replay_meter(self.store.records(), end, now_us);
-        for id in trace.first()..end {
-            samples.extend(self.note_samples(id).into_iter().map(|sample| (id, sample)));
-        }
-        samples.sort_by_key(|(id, _)| *id);
+        let (samples, open) = self
+            .store
+            .machine
+            .replay_meter(self.store.records(), end, now_us);
         let timed = samples
             .into_iter()
             .map(|(id, sample)| (trace.record(id).at_us, sample));
         timed.chain(open.map(|sample| (now_us, sample))).collect()
-    }
-
-    fn note_samples(&self, id: RecordId) -> Vec<Sample> {
-        let note = self.store.note(self.store.trace.record(id));
-        note.map(|note| self.store.machine.samples(note))
-            .unwrap_or_default()
     }
 
     /// The action that an action, request or refusal record refers to.
@@ -245,12 +250,17 @@ impl Run {
 
     /// The message's kind, in one word.
     pub fn message_kind(&self, id: MessageId) -> &'static str {
-        self.store.machine.message_kind(id)
+        self.store.machine.message_facts(id).kind
     }
 
     /// The message's name in scripts, such as `RequestVote`.
     pub fn message_name(&self, id: MessageId) -> &'static str {
-        self.store.machine.message_name(id)
+        let facts = self.message_facts(id);
+        facts.name.unwrap_or(facts.kind)
+    }
+
+    pub fn message_facts(&self, id: MessageId) -> MessageFacts {
+        self.store.machine.message_facts(id)
     }
 
     /// The user's texts in a message, with the most telling one first.
@@ -260,7 +270,7 @@ impl Run {
 
     /// The message's role in an election, if any.
     pub fn ballot(&self, id: MessageId) -> Option<Ballot> {
-        self.store.machine.ballot(id)
+        self.store.machine.message_facts(id).ballot
     }
 
     /// The peer of a `link` record.

@@ -54,9 +54,8 @@ impl Run {
 
     /// The display name of a timer. Scripts and traces use its id.
     pub fn timer_name<'a>(&self, id: &'a str) -> &'a str {
-        let names = self.scenario.lab.script_profile().timer_names;
-        let entry = names.iter().find(|(known, _)| *known == id);
-        entry.map_or(id, |(_, name)| name)
+        let timer = self.scenario.lab.spec().timer(id);
+        timer.map_or(id, |timer| timer.display_name)
     }
 
     /// Like [`Run::message_label`], with display names.

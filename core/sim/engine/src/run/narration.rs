@@ -17,7 +17,7 @@ impl Run {
     pub(crate) fn narration(&self, id: RecordId) -> Option<&Narration> {
         handler_of(self.trace(), id).rev().find_map(|id| {
             let note = self.store.note(self.trace().record(id))?;
-            self.store.machine.narration(note)
+            self.store.machine.note_facts(note).narration
         })
     }
 

@@ -98,7 +98,6 @@ struct Lookahead<'a> {
     /// The first record after the start.
     first: RecordId,
     from_us: u64,
-    routine_kinds: Vec<&'static str>,
     /// The timers that have expired with an effect, and so may be retries.
     expired_timers: BTreeSet<&'static str>,
     /// The records since the start that are not in the background.
@@ -228,11 +227,6 @@ impl PlayOut {
             settings: self,
             first: run.position(),
             from_us,
-            routine_kinds: [
-                run.scenario.lab.spec().diagram.routine,
-                run.scenario.lab.script_profile().background_kinds,
-            ]
-            .concat(),
             expired_timers: BTreeSet::new(),
             quiet_us: self.quiet_time_us(run, &BTreeSet::new()),
             run,
@@ -405,16 +399,16 @@ impl Lookahead<'_> {
     fn is_routine_message(&self, id: MessageId) -> bool {
         let trace = self.run.trace();
         let diagram = &self.run.scenario().lab.spec().diagram;
-        let kind = self.run.message_kind(id);
+        let never_stops = |id| {
+            let facts = self.run.message_facts(id);
+            facts.is_background || diagram.routine.contains(&facts.kind)
+        };
         let answers_routine = || {
             let cause = trace.record(trace.record(trace.message(id).send).cause);
-            cause.message_id().is_some()
-                && self
-                    .routine_kinds
-                    .contains(&self.run.message_kind(cause.message))
+            cause.message_id().is_some_and(never_stops)
         };
-        self.routine_kinds.contains(&kind)
-            || (diagram.routine_replies.contains(&kind) && answers_routine())
+        never_stops(id)
+            || (diagram.routine_replies.contains(&self.run.message_kind(id)) && answers_routine())
     }
 
     /// Heartbeats, keep-alives and the like, which matter only through what they cause.

@@ -19,7 +19,7 @@ pub fn is_ignored_request(run: &Run, request: RecordId) -> bool {
         match record.kind {
             RecordKind::Request => {
                 let note = run.store.note(record);
-                note.is_some_and(|note| run.store.machine.notes_progress(note))
+                note.is_some_and(|note| run.store.machine.note_facts(note).is_progress)
             }
             RecordKind::Reply => run.reply_status(record) == ReplyStatus::Succeeded,
             RecordKind::Local => false,

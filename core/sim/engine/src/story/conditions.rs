@@ -4,8 +4,7 @@ use super::StoryStep;
 use crate::Run;
 use lightcone_base::format::identifier_to_words;
 use lightcone_base::json::millis_text;
-use lightcone_protocol::ScriptProfile;
-use lightcone_spec::{Delay, Fields, LinkSettings, ParamType, Value};
+use lightcone_spec::{Delay, Fields, LinkSettings, Meaning, ParamType, Value};
 use lightcone_spec::{LinkChange, Param};
 use lightcone_trace::{Action, RecordId, RecordKind};
 
@@ -34,11 +33,9 @@ fn describe_variant(run: &Run) -> (String, Vec<String>) {
     let fields = &run.scenario().setup.fields;
     let mut title = spec.title.to_string();
     let mut settings = Vec::new();
-    let profile = run.scenario().lab.script_profile();
-    let textbook_settings = profile.textbook_settings;
+
     for param in spec.setup {
-        let is_stated = profile.stated_settings.contains(&param.name);
-        if !matches!(param.takes, ParamType::Choice(_) | ParamType::Bool) && !is_stated {
+        if !matches!(param.takes, ParamType::Choice(_) | ParamType::Bool) && !param.is_stated {
             continue;
         }
         let default = param
@@ -48,10 +45,8 @@ fn describe_variant(run: &Run) -> (String, Vec<String>) {
             (value, Some(default)) if value == default => {}
             // Every script has these, and readers of the textbook expect them.
             (Value::Bool(flag), _)
-                if textbook_settings.contains(&(param.name, &flag.to_string()))
-                    || profile
-                        .implied_flag
-                        .is_some_and(|(_, name)| name == param.name) => {}
+                if param.textbook == Some(&flag.to_string())
+                    || matches!(param.meaning, Some(Meaning::ImpliedBy(_))) => {}
             // A lab that is named after its default, such as MESI, takes the variant's name.
             (Value::Text(choice), Some(Value::Text(default)))
                 if title.starts_with(&default.to_uppercase()) =>
@@ -61,22 +56,21 @@ fn describe_variant(run: &Run) -> (String, Vec<String>) {
             (Value::Text(choice), _) => settings.push(format!("{}: {choice}.", param.label())),
             (Value::Bool(true), _) => settings.push(format!("{}: on.", param.label())),
             (Value::Bool(false), _) => settings.push(format!("{}: off.", param.label())),
-            (value, _) => settings.extend(describe_number(&profile, param, &value)),
+            (value, _) => settings.extend(describe_number(param, &value)),
         }
     }
     (title, settings)
 }
 
 /// A setting with its unit, such as "Lease: 600 ms."
-fn describe_number(profile: &ScriptProfile, param: &Param, value: &Value) -> Option<String> {
+fn describe_number(param: &Param, value: &Value) -> Option<String> {
     let number = match (value, param.takes) {
         (Value::Int(us), ParamType::Millis { .. }) => format!("{} ms", millis_text(*us)),
         (Value::Int(number), _) => number.to_string(),
         _ => return None,
     };
-    let mut units = profile.setting_units.iter();
-    Some(match units.find(|(name, _)| *name == param.name) {
-        Some((_, unit)) => format!("{}: {number} {unit}.", param.label()),
+    Some(match param.unit {
+        Some(unit) => format!("{}: {number} {unit}.", param.label()),
         None => format!("{}: {number}.", param.label()),
     })
 }

@@ -17,7 +17,7 @@ impl<P: Presentation> Checks<P> {
     pub(super) fn new(ctx: &Context<P>) -> Checks<P> {
         Checks {
             rules: P::checks(ctx),
-            state: P::EXTENSIONS.state_check.map(|new| new()),
+            state: P::EXTENSIONS.program.map(|program| (program.state_check)()),
         }
     }
 

@@ -51,7 +51,7 @@ fn unnamed_nodes(
     if header.has_size() || addresses.is_empty() {
         return None;
     }
-    let setting = lab.script_profile().size_settings.first()?;
+    let setting = lab.spec().main_size()?.name;
     let roles = lab.spec().http.first()?.at;
     let machine = lab.machine(&header.scenario.setup).ok()?;
     let processes = machine.names().iter().zip(machine.roles());

@@ -169,13 +169,14 @@ fn examples(lab: &dyn Lab) -> Vec<String> {
     let spec = lab.spec();
     let profile = lab.script_profile();
     let calls = profile
-        .http_example_operations
+        .operations
         .iter()
-        .filter_map(|operation| {
+        .filter(|hints| hints.is_http_example)
+        .filter_map(|hints| {
             let routes = spec
                 .http
                 .iter()
-                .filter(|route| route.operation == *operation);
+                .filter(|route| route.operation == hints.name);
             // Of two routes for one operation, "/status" says more than "/".
             let route = routes.min_by_key(|route| route.path == "/")?;
             example(route, profile.http_example_values)

@@ -7,7 +7,7 @@ use crate::header::words_after;
 use crate::source::{body, lines};
 use crate::words::{Dialect, Fragment, Word, join, join_words};
 use lightcone_base::format::{capitalised, identifier_to_words, shorten, with_thousands};
-use lightcone_spec::LabSpec;
+use lightcone_spec::{LabSpec, Meaning};
 
 const COMMANDS_CHARS_MAX: usize = 300;
 /// Stands for a value with a variable, which the chart's axis gives.
@@ -20,8 +20,11 @@ pub(super) fn describe(experiment: &Experiment) -> String {
 
     // State the sizes, the delay and the loss even if the script does not set them.
     let mut settings = words_after(&lines, "set").unwrap_or_default();
-    let sizes = base.lab.script_profile().size_settings;
-    for key in [sizes, &["network.delay", "network.loss"]].concat() {
+    let sizes = base.lab.spec().settings_with(Meaning::Size);
+    for key in sizes
+        .map(|param| param.name)
+        .chain(["network.delay", "network.loss"])
+    {
         if let Some(value) = current_value(base, key) {
             let mut word = Fragment::of(&value).to_word();
             word.key = Some(key.into());

@@ -51,16 +51,13 @@ pub(super) struct Variation {
 
 /// The lab's settings, and then the network's.
 pub(super) fn settings(lab: &dyn Lab) -> Vec<Quantity> {
-    let units = lab.script_profile().setting_units;
-    let unit = |name| {
-        let listed = units.iter().find(|(key, _)| *key == name);
-        listed.map_or(unit_in_name(name), |(_, unit)| unit)
-    };
-    let own = lab
-        .spec()
-        .setup
-        .iter()
-        .map(|param| Quantity::new(param.name, &param.label(), unit(param.name)));
+    let own = lab.spec().setup.iter().map(|param| {
+        Quantity::new(
+            param.name,
+            &param.label(),
+            param.unit.unwrap_or(unit_in_name(param.name)),
+        )
+    });
     let network = NETWORK_KEYS
         .iter()
         .zip(NETWORK_LABELS)

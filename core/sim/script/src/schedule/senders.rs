@@ -33,11 +33,9 @@ fn answers_delivery(route: &HttpRoute) -> bool {
 
 /// Each message that has reached a consumer so far, with that consumer, oldest first.
 fn deliveries(run: &Run) -> impl DoubleEndedIterator<Item = (String, NodeId)> {
-    let delivery = run.scenario().lab.script_profile().delivery_message;
     (0..run.position()).filter_map(move |id| {
         let record = run.trace().record(id);
-        if record.kind != RecordKind::Receive || Some(run.message_name(record.message)) != delivery
-        {
+        if record.kind != RecordKind::Receive || !run.message_facts(record.message).is_delivery {
             return None;
         }
         let data = run.data(id);

@@ -23,7 +23,7 @@ fn lane_requests(s: &Session, node: NodeId) -> Vec<LaneRequest> {
     let mut requests = s.run().lane_requests(node);
     let mut operations = s.lab().spec().operations.iter();
     if requests.is_empty()
-        && s.lab().script_profile().common_requests.is_empty()
+        && s.lab().script_profile().menu_operations().next().is_none()
         && let Some(first) = operations.find(|operation| operation.is_taken_by(s.run().role(node)))
     {
         let label = capitalised(&identifier_to_words(first.name));
@@ -64,9 +64,9 @@ pub fn lane_actions(s: &Session, node: NodeId) -> Vec<LaneAction> {
 
 /// Whether the lab's usual requests go to processes of another role.
 fn serves_clients(s: &Session, node: NodeId) -> bool {
-    let common = s.lab().script_profile().common_requests.iter();
+    let common = s.lab().script_profile().menu_operations();
     let mut operations = common
-        .filter_map(|(name, _)| s.lab().spec().operation(name))
+        .filter_map(|name| s.lab().spec().operation(name))
         .peekable();
     operations.peek().is_some()
         && operations.all(|operation| !operation.is_taken_by(s.run().role(node)))

@@ -18,10 +18,7 @@ pub(super) fn subject_param(
     let profile = scenario.lab.script_profile();
     let (name, _) = profile.subject?;
     let param = operation.args.iter().find(|param| param.name == name)?;
-    let is_common = profile
-        .common_requests
-        .iter()
-        .any(|(common, _)| *common == operation.name);
+    let is_common = profile.operation(operation.name).menu_label.is_some();
     let is_optional = param.default.is_some() && default_text(param).is_empty();
     (is_common && !is_optional).then_some(param)
 }

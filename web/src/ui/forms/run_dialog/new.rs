@@ -66,7 +66,7 @@ pub(crate) fn NewRunDialog(props: &ControlProps) -> Html {
             .as_ref()
             .is_some_and(|counts| counts.choices.contains(n))
     });
-    let text = example.map_or_else(|| empty_script(lab, chosen), ToString::to_string);
+    let text = example.map_or_else(|| empty_script(lab, chosen), |example| example.text.into());
     let mut commands = vec![Command::Script(ScriptCommand::Start(text))];
     if example.is_none() {
         // The buttons at the lanes need the room.

@@ -125,6 +125,10 @@ impl QueueMeter {
 }
 
 impl Meter<Queue> for QueueMeter {
+    fn samples(&self, note: &Note) -> Vec<Sample> {
+        samples(note)
+    }
+
     fn observe(
         &mut self,
         cx: &CheckContext<'_, Queue>,

@@ -33,14 +33,7 @@ impl Judge {
     fn new() -> Judge {
         let setup = setup::parse(Values::new(SPEC.setup, &Fields::default()), &[])
             .expect("the defaults are valid");
-        let (names, roles) = (setup::processes(&setup).into_iter())
-            .map(|process| (process.name, process.role))
-            .unzip();
-        let ctx = Ctx {
-            setup,
-            names,
-            roles,
-        };
+        let ctx = Ctx::new(setup);
         let service = Service::new(&ctx);
         let mut judge = Judge { ctx, service };
         for client in [C1, C2] {
