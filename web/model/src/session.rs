@@ -128,7 +128,7 @@ impl Session {
     fn run_key(&self) -> RunKey {
         // Leave out the end of a growing run. It moves in every frame, and each new key would
         // compile the script again.
-        let until_us = if self.is_growing() {
+        let until_us = if self.player.is_growing(&self.document) {
             u64::MAX
         } else {
             self.run().scenario().until_us

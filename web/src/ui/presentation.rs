@@ -49,7 +49,7 @@ pub(crate) fn header(page: &Page, on_command: &Callback<Command>) -> Html {
                 data-notes={notes}
                 data-next={next}
             >
-                if s.is_on_detour() {
+                if s.player.is_on_detour(&s.document) {
                     <button
                         class="primary"
                         title="Take back what you did at this step (R)"

@@ -52,7 +52,7 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
             if props.frame.is_expanded {
                 { render_title_editor(&s, on_command) }
             }
-            if props.frame.is_expanded && s.event_for_new_step().is_some() {
+            if props.frame.is_expanded && s.view.event_for_new_step().is_some() {
                 { add_step_button(on_command) }
             } else if props.frame.is_expanded {
                 <p class="note add-step">
@@ -229,7 +229,7 @@ fn render_editor(
                 ) }
                 { button("Down", format!("Move step {number} down"), later) }
                 { button("Remove sentence", format!("Remove sentence {number}"), Some(StepEdit::Delete(index))) }
-                if s.event_for_new_step().is_some() {
+                if s.view.event_for_new_step().is_some() {
                     { button(
                         "Move here",
                         format!("Move here: step {number}"),

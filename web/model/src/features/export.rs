@@ -588,7 +588,7 @@ pub(crate) fn visible_view(s: &Session, (width, height): (f32, f32)) -> DiagramV
     view.footer = true;
     if view.is_timeline() {
         // The caption counts its steps from the first.
-        view.excerpt.events = s.known_steps();
+        view.excerpt.events = s.view.known_steps(&s.document);
     }
     view.focus = match s.view.selection.selected() {
         [only, None] => only,

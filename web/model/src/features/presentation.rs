@@ -65,7 +65,11 @@ pub(crate) fn start(page: &mut Page) {
 
 /// Lets a reload during a detour find the way back to the talk.
 pub(crate) fn keep_for_reload(page: &Page) {
-    let talk = page.store.read().saved_talk();
+    let talk = page
+        .store
+        .read()
+        .player
+        .saved_talk(&page.store.read().document);
     let json = talk.map(|talk| talk.to_json(talk.tree.work.version.get()));
     let storage = page.platform.storage();
     storage.replace(StorageArea::Session, TALK_STORAGE_KEY, json.as_deref());
@@ -129,7 +133,14 @@ pub(crate) fn command_for_key(page: &Page, press: &KeyPress) -> Option<Command> 
         "Home" => slide(SlideTarget::First),
         "End" => slide(SlideTarget::Last),
         "s" | "S" => Some(GuideCommand::SpeakerView.into()),
-        "r" if page.store.read().is_on_detour() => Some(GuideCommand::ReturnToTalk.into()),
+        "r" if page
+            .store
+            .read()
+            .player
+            .is_on_detour(&page.store.read().document) =>
+        {
+            Some(GuideCommand::ReturnToTalk.into())
+        }
         key if DISABLED_KEYS.contains(&key) => Some(Command::Refuse(format!(
             "The key {key} works only outside a presentation."
         ))),
@@ -156,7 +167,13 @@ pub(crate) fn is_key_disabled(press: &KeyPress) -> bool {
 #[split_point("teaching")]
 pub(crate) fn go_to_slide(page: &mut Page, slide: SlideTarget) -> Result<(), String> {
     // A prepared step jumps to its end. What is improvised pauses where it is.
-    if page.store.read().improvised_from_us().is_some() {
+    if page
+        .store
+        .read()
+        .player
+        .improvised_from_us(&page.store.read().document)
+        .is_some()
+    {
         page.guide.clear_animation_goal();
     }
     let was_animating = page.guide.skip_animation(&page.store);

@@ -118,7 +118,12 @@ impl Page {
 
     /// Like [`Page::paint_canvases`], and moves the System view. A live run skips some frames.
     fn paint_frame(&mut self, ms: f64, awaits_action: bool) -> bool {
-        let has_next_frame = self.store.read().is_growing() && !awaits_action;
+        let has_next_frame = self
+            .store
+            .read()
+            .player
+            .is_growing(&self.store.read().document)
+            && !awaits_action;
         // The panels are about to show news, and the pictures must not be behind them.
         let has_news = self.throttle.has_news_to_watch(&self.store.read());
         if has_next_frame && !self.throttle.take_live_paint(ms) && !has_news {
@@ -195,7 +200,13 @@ impl Page {
 
         if let Some(violation) = violation {
             self.announce_violation(violation.rule, &violation.explain);
-        } else if was_live && self.store.read().is_at_live_limit() {
+        } else if was_live
+            && self
+                .store
+                .read()
+                .player
+                .is_at_live_limit(&self.store.read().document)
+        {
             let records = with_thousands(LIVE_RECORDS_MAX.into());
             let time = format_amount(TIME_US_MAX / 1_000, "s");
             self.notices.error(format!(

@@ -95,7 +95,7 @@ impl FrameThrottle {
     /// that they show.
     pub(crate) fn take_playback_render(&mut self, ms: f64, s: &Session) -> bool {
         let news = s.document.latest_news();
-        let is_idle = s.is_growing() && news == self.rendered_news;
+        let is_idle = s.player.is_growing(&s.document) && news == self.rendered_news;
         let interval_ms = if is_idle {
             IDLE_RENDER_INTERVAL_MS
         } else {

@@ -170,7 +170,12 @@ impl Page {
             {
                 LiveCommand::KeepRunning.into()
             }
-            "Delete" | "Backspace" => Command::Draw(self.store.read().delete_selected_command()?),
+            "Delete" | "Backspace" => Command::Draw(
+                self.store
+                    .read()
+                    .view
+                    .delete_selected_command(&self.store.read().document)?,
+            ),
             "r" => Command::View(ViewCommand::ToggleRoutine),
             "o" => Command::View(ViewCommand::ToggleGap(None)),
             "/" => Command::Screen(ScreenCommand::Search { open: true }),

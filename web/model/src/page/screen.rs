@@ -323,7 +323,7 @@ impl ScreenState {
     pub(crate) fn is_pane_unused(&self, s: &Session, pane: usize, view: &ViewId) -> bool {
         // An exception erases the variables, but their view has its traceback.
         let is_debugging = is_variables(view) && s.run().is_violated();
-        s.is_view_unused(view)
+        s.view.is_view_unused(&s.document, view)
             && !is_debugging
             && self.last_pane != Some(pane)
             && !self.guide_views.contains(view)
@@ -370,7 +370,7 @@ impl ScreenState {
             views.truncate(1);
         }
         let main = self.panes(s)[main_pane(s)].clone();
-        if views.is_empty() && has_room && !s.is_view_unused(&main) {
+        if views.is_empty() && has_room && !s.view.is_view_unused(&s.document, &main) {
             views.push(main);
         }
         views

@@ -278,7 +278,7 @@ impl Page {
     /// Whether the lanes end in buttons, if the diagram has room for them.
     pub fn offers_lane_actions(&self) -> bool {
         let s = self.store.read();
-        let has_other_tool = s.lists_held_messages() || s.is_drawing();
+        let has_other_tool = s.lists_held_messages() || s.view.is_drawing(&s.document);
         self.offers_faults() && !self.diagram_only && !has_other_tool
     }
 

@@ -11,6 +11,8 @@ use self::migrations::moments::Moments;
 use super::view::viewport::WINDOW_SPAN_MIN;
 use super::{SavedSession, Session, Viewer};
 use crate::persistence::share_link::{Link, join_sentences};
+use crate::session::Document;
+use crate::session::View;
 use lightcone_diagram::{Axis, DetailLevel, lane_order};
 use lightcone_scenario::{Labs, Scenario};
 use lightcone_spec::{ClockLabels, TIME_US_MAX};
@@ -141,19 +143,8 @@ impl Session {
             .value("moment")
             .and_then(|name| self.viewer().seek_named_moment(&name).err());
         self.view.selection.set_selected(selected);
-        let live_warning = self.apply_live_setting(link.value("live").as_deref());
+        let live_warning = apply_live_setting(self, link.value("live").as_deref());
         join_sentences([warning, moment_warning, live_warning])
-    }
-
-    /// Returns a warning if the value is invalid.
-    fn apply_live_setting(&mut self, value: Option<&str>) -> Option<String> {
-        match value? {
-            "0" => {}
-            "1" => self.keep_running(),
-            "requests" => self.set_sending_requests(true),
-            _ => return Some("The link's “live” was ignored: it must be 0, 1 or requests.".into()),
-        }
-        None
     }
 
     /// Applies a link's built-in scenario, branch name, position and view. Returns a warning about
@@ -261,7 +252,7 @@ impl Session {
             ("o", format_lanes(self.view.lane_settings.order())),
             ("c", format_lanes(self.view.lane_settings.collapsed())),
             ("g", format_lanes(self.view.lane_settings.toggled_groups())),
-            ("r", self.detail_setting().into()),
+            ("r", self.view.detail_setting().into()),
             (
                 "q",
                 self.view
@@ -277,19 +268,34 @@ impl Session {
             .map(|(key, value)| (key.to_string(), value))
             .collect()
     }
+}
 
+/// Returns a warning if the value is invalid.
+fn apply_live_setting(s: &mut Session, value: Option<&str>) -> Option<String> {
+    match value? {
+        "0" => {}
+        "1" => s.keep_running(),
+        "requests" => s.set_sending_requests(true),
+        _ => return Some("The link's “live” was ignored: it must be 0, 1 or requests.".into()),
+    }
+    None
+}
+
+impl View {
     /// The value of `r`, or an empty text to leave it out. A zoomed view always gets one, because
     /// it would otherwise be read as an older link.
     fn detail_setting(&self) -> &'static str {
-        let is_default = self.view.detail.chosen_level() == Some(DetailLevel::Automatic)
-            && !self.view.viewport.is_zoomed();
+        let is_default = self.detail.chosen_level() == Some(DetailLevel::Automatic)
+            && !self.viewport.is_zoomed();
         if is_default {
             ""
         } else {
-            name_of(&DETAIL_NAMES, self.view.detail.chosen_level())
+            name_of(&DETAIL_NAMES, self.detail.chosen_level())
         }
     }
+}
 
+impl Document {
     /// Parses 1-based lane numbers. Also returns whether all are valid and distinct.
     fn parse_lanes(&self, value: Option<&str>) -> (Vec<NodeId>, bool) {
         let mut lanes = Vec::new();
@@ -313,7 +319,7 @@ impl Session {
         Moments {
             run: self.run(),
             index: self.index(),
-            builtin_id: self.document.tree().builtin_id,
+            builtin_id: self.tree().builtin_id,
         }
     }
 }
@@ -321,7 +327,7 @@ impl Session {
 impl Viewer<'_> {
     /// Simulates ahead to find key moments, unless they are scripted.
     pub(crate) fn find_moments(&mut self) {
-        if self.moments().scripted_chapters().is_empty() {
+        if self.document.moments().scripted_chapters().is_empty() {
             self.simulate_ahead();
         }
     }
@@ -333,7 +339,7 @@ impl Viewer<'_> {
             return Ok(());
         }
         self.find_moments();
-        let moment = self.moments().find(query)?;
+        let moment = self.document.moments().find(query)?;
         match moment.record {
             Some(id) => self.inspect_record(id),
             None => self.pause_at(moment.at_us as f64),
@@ -461,7 +467,7 @@ fn apply_follow_setting(s: &mut Viewer, value: Option<&str>) -> bool {
 }
 
 fn apply_order_setting(s: &mut Viewer, value: Option<&str>) -> bool {
-    let (first, is_valid) = s.parse_lanes(value);
+    let (first, is_valid) = s.document.parse_lanes(value);
     s.view_mut().lane_settings.set_order(Vec::new());
     if !first.is_empty() {
         s.set_lane_order(lane_order(s.run().names().len(), &first));
@@ -470,13 +476,13 @@ fn apply_order_setting(s: &mut Viewer, value: Option<&str>) -> bool {
 }
 
 fn apply_collapsed_setting(s: &mut Viewer, value: Option<&str>) -> bool {
-    let (collapsed, is_valid) = s.parse_lanes(value);
+    let (collapsed, is_valid) = s.document.parse_lanes(value);
     s.view_mut().lane_settings.set_collapsed(collapsed);
     is_valid
 }
 
 fn apply_groups_setting(s: &mut Viewer, value: Option<&str>) -> bool {
-    let (toggled, is_valid) = s.parse_lanes(value);
+    let (toggled, is_valid) = s.document.parse_lanes(value);
     s.view_mut().lane_settings.set_toggled_groups(toggled);
     is_valid
 }

@@ -256,7 +256,7 @@ fn a_clicked_write_avoids_a_crashed_node() {
 fn draw_says_what_to_do_in_a_run_with_a_fault() {
     let mut tab = scripted("lab vector-clocks\nP1 send P2\ncrash P2");
     tab.run(Command::Draw(DrawCommand::Toggle));
-    assert!(!tab.session().is_drawing());
+    assert!(!tab.session().view.is_drawing(&tab.session().document));
     assert_contains(tab.notice(), "the buttons on the lanes");
 }
 

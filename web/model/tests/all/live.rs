@@ -110,7 +110,10 @@ fn twenty_actions_keep_every_lab_live_and_its_link_gives_the_same_hash() {
             tab.run(command);
             tab.wait_ms(750.0);
             assert!(is_live(&tab), "{lab}: {name}: {}", tab.notice());
-            assert!(tab.session().has_timeline(), "{lab}");
+            assert!(
+                tab.session().view.has_timeline(&tab.session().document),
+                "{lab}"
+            );
             assert!(
                 (0.0..=1.1).contains(&tab.session().cursor_fraction()),
                 "{lab}"
@@ -325,7 +328,7 @@ fn a_run_is_live_again_after_holding_messages() {
         assert_eq!(tab.session().title(), "A crash");
         assert_eq!(is_live(&tab), !holds);
     }
-    tab.wait_until(|tab| tab.session().is_growing());
+    tab.wait_until(|tab| tab.session().player.is_growing(&tab.session().document));
 }
 
 #[test]
@@ -580,7 +583,7 @@ fn whole_run_gives_the_rows_and_keep_running_returns() {
     tab.run(ViewCommand::ToggleRows.into());
     assert!(tab.session().shows_rows());
     tab.press(" ");
-    assert!(is_live(&tab) && tab.session().has_timeline());
+    assert!(is_live(&tab) && tab.session().view.has_timeline(&tab.session().document));
 }
 
 #[test]

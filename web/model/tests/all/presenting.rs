@@ -198,7 +198,7 @@ fn presenting_keeps_the_time_the_main_picture_and_a_live_run() {
     assert!(tab.session().player.playback.is_live());
     assert_eq!(tab.page.shown_views(), [(0, ViewId::System)]);
     assert!(tab.page.offers_card_actions());
-    assert!(!tab.session().is_on_detour());
+    assert!(!tab.session().player.is_on_detour(&tab.session().document));
 
     tab.press(" ");
     let paused_ms = shown_ms(&tab);
@@ -216,7 +216,7 @@ fn presenting_keeps_the_time_the_main_picture_and_a_live_run() {
 #[test]
 fn a_link_starts_a_live_presentation() {
     let mut tab = Tab::open("?present#lab=raft-lock&scenario=intro-clients&live=1&pace=10");
-    tab.wait_until(|tab| tab.session().is_growing());
+    tab.wait_until(|tab| tab.session().player.is_growing(&tab.session().document));
 }
 
 #[test]
@@ -234,7 +234,7 @@ fn a_speaker_acts_at_a_step_and_returns_to_the_talk() {
         },
         |tab| {
             tab.run(LiveCommand::KeepRunning.into());
-            tab.wait_until(|tab| tab.session().is_growing());
+            tab.wait_until(|tab| tab.session().player.is_growing(&tab.session().document));
         },
         |tab| {
             let switch = tab.session().lab().spec().switches[0].name;
@@ -248,12 +248,12 @@ fn a_speaker_acts_at_a_step_and_returns_to_the_talk() {
             (caption(&tab), tab.hash())
         });
         tab.press("ArrowLeft");
-        assert!(!tab.session().is_on_detour());
+        assert!(!tab.session().player.is_on_detour(&tab.session().document));
 
         detour(&mut tab);
-        assert!(tab.session().is_on_detour());
+        assert!(tab.session().player.is_on_detour(&tab.session().document));
         tab.press("r");
-        assert!(!tab.session().is_on_detour());
+        assert!(!tab.session().player.is_on_detour(&tab.session().document));
         assert_eq!((caption(&tab), tab.hash()), third);
         tab.press(" ");
         assert_eq!((caption(&tab), tab.hash()), fourth);
@@ -366,7 +366,7 @@ fn undo_ends_a_detour_and_its_extra_stops() {
     tab.press("Home");
     tab.perform("crash S5");
     tab.run(Command::Branch(BranchCommand::Undo));
-    assert!(!tab.session().is_on_detour());
+    assert!(!tab.session().player.is_on_detour(&tab.session().document));
     assert_eq!(go_on_until(&mut tab, "term 2"), prepared_count);
 }
 

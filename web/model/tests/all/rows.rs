@@ -140,7 +140,7 @@ fn an_action_adds_rows_and_never_changes_the_direction() {
     let mut tab = after_five_actions();
     assert!(has_rows(&tab) && has_rows(&Tab::open(&tab.share())));
     tab.run(ViewCommand::ToggleRows.into());
-    assert!(!has_rows(&tab) && tab.session().has_timeline());
+    assert!(!has_rows(&tab) && tab.session().view.has_timeline(&tab.session().document));
 }
 
 #[test]

@@ -20,7 +20,7 @@ pub(crate) fn after_five_actions() -> Tab {
         tab.perform(line);
         tab.go_to_end();
     }
-    assert!(tab.session().has_timeline());
+    assert!(tab.session().view.has_timeline(&tab.session().document));
     tab.run(ViewCommand::ToggleRows.into());
     tab
 }

@@ -50,7 +50,7 @@ fn request_count(tab: &Tab) -> usize {
 }
 
 fn halt(tab: &Tab) -> Option<TrafficHalt> {
-    tab.session().traffic_halt()
+    tab.session().player.traffic_halt(&tab.session().document)
 }
 
 /// Plays until there are `count` more requests, or until a violation or a halt prevents that.

@@ -67,7 +67,13 @@ impl App {
             ("with-lane-buttons", page.offers_lane_actions()),
             ("scripting", script::is_shown(page)),
             ("holding", page.store.read().lists_held_messages()),
-            ("sketching", page.store.read().is_drawing()),
+            (
+                "sketching",
+                page.store
+                    .read()
+                    .view
+                    .is_drawing(&page.store.read().document),
+            ),
             (
                 "inspecting",
                 page.store.read().view.selection.selected()[0].is_some(),

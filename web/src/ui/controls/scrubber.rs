@@ -46,8 +46,8 @@ pub(super) fn Scrubber(
     let (length_px, _) = use_size(&marks);
     let distance = NUMBER_DISTANCE_PX / f64::from(length_px.max(1));
     // Many numbers would bury the slider, and push each other away from their times.
-    let has_numbers =
-        !s.has_timeline() && steps.len().saturating_sub(1) as f64 * distance <= NUMBERS_SHARE_MAX;
+    let has_numbers = !s.view.has_timeline(&s.document)
+        && steps.len().saturating_sub(1) as f64 * distance <= NUMBERS_SHARE_MAX;
     let (steps, dotted) = steps.split_at(if has_numbers { steps.len() } else { 0 });
 
     let fractions = step_fractions(&s, steps, distance);

@@ -265,7 +265,7 @@ impl Component for Diagram {
                         on_command={&ctx.props().on_command}
                     />) }
                 }
-                if session.is_drawing() {
+                if session.view.is_drawing(&session.document) {
                     { deferred!(<DrawingSurface ..ctx.props().clone() />) }
                 }
             </div>

@@ -46,11 +46,12 @@ pub(crate) fn DrawingBar(
     controls::ControlProps { model, on_command }: &controls::ControlProps,
 ) -> Html {
     let s = model.get();
-    if !s.is_drawing() {
+    if !s.view.is_drawing(&s.document) {
         return html! {};
     }
     let delete = s
-        .delete_selected_command()
+        .view
+        .delete_selected_command(&s.document)
         .map(|delete| send(on_command, delete));
     let [first, second] = s.view.selection.selected();
     let rename = second

@@ -246,7 +246,7 @@ fn step_button(
     let is_one_paragraph =
         last_y - row.number_at.1 <= LEADING_MAX_PX * row.lines.len().saturating_sub(1) as f32;
     let place = |(x, y): Point| format!("left:{:.1}px;top:{:.1}px", x - left, y - top);
-    let step = s.step_of_row(row).map(PlayerCommand::GoToStep);
+    let step = s.view.step_of_row(row).map(PlayerCommand::GoToStep);
     let (time_at, time) = &row.time;
     html! {
         <button

@@ -41,7 +41,7 @@ pub(crate) fn ExplorePanel(props: &Props) -> Html {
                     explorer={props.explorer.clone()}
                     other_lab_title={explorer.other_lab_title(&s)}
                     is_out_of_date={explorer.is_out_of_date(&s)}
-                    highlighted_step={s.pinned_explanation().cloned()}
+                    highlighted_step={s.view.pinned_explanation(&s.document).cloned()}
                     on_command={command.clone()}
                 />
             }

@@ -38,7 +38,7 @@ pub(crate) fn FailureSteps(props: &Props) -> Html {
     let all = steps.clone();
     render_list(
         &steps,
-        s.pinned_explanation(),
+        s.view.pinned_explanation(&s.document),
         &props
             .on_command
             .reform(move |i: usize| Command::View(ViewCommand::Highlight(all[i].clone()))),

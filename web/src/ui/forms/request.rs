@@ -95,7 +95,7 @@ fn traffic_switch(s: &Session, on_command: &Callback<Command>) -> Html {
                 <input type="checkbox" role="switch" {checked} {onchange} />
                 <span>{ "Keep sending requests" }</span>
             </label>
-            if let Some(halt) = s.traffic_halt() {
+            if let Some(halt) = s.player.traffic_halt(&s.document) {
                 <p class="note traffic-halt" role="status">
                     { halt.sentence() }
                     { " " }

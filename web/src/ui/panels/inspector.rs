@@ -58,7 +58,7 @@ pub(crate) fn WhySection(props: &SectionProps) -> Html {
                         "Shift-click another event to compare."
                     } }
                 </p>
-                if s.event_for_new_step().is_some() {
+                if s.view.event_for_new_step().is_some() {
                     { add_step_button(on_command) }
                 }
             }
@@ -83,7 +83,7 @@ fn screen_reader_text(s: &Session) -> String {
     if s.player.playback.is_playing() {
         return String::new();
     }
-    if let Some(explanation) = s.pinned_explanation() {
+    if let Some(explanation) = s.view.pinned_explanation(&s.document) {
         return explanation.sentence.clone();
     }
 
@@ -102,7 +102,7 @@ fn screen_reader_text(s: &Session) -> String {
         );
     }
 
-    let Some(id) = s.inspected_event() else {
+    let Some(id) = s.view.inspected_event(&s.document) else {
         return String::new();
     };
     format!(

@@ -97,7 +97,7 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
                 ) }
                 { tools_menu(&s, props, on_command) }
             }
-            if s.view.viewport.is_zoomed() && s.has_timeline() {
+            if s.view.viewport.is_zoomed() && s.view.has_timeline(&s.document) {
                 <button class="fit" onclick={send(on_command, ViewCommand::FollowCursor)}>
                     { "Back to now" }
                 </button>
@@ -213,7 +213,7 @@ fn draw_button(s: &Session, on_command: &Callback<Command>) -> Html {
     html! {
         <button
             class="quiet"
-            aria-pressed={s.is_drawing().to_string()}
+            aria-pressed={s.view.is_drawing(&s.document).to_string()}
             title="Add, move and delete events and messages"
             onclick={send(on_command, DrawCommand::Toggle)}
         >

@@ -75,7 +75,7 @@ pub(super) fn view_menu(
     let items = html! {
         <>
             { menu_item("Search…", "/", ScreenCommand::Search { open: true }, on_command) }
-            if s.offers_rows() {
+            if s.view.offers_rows(&s.document) {
                 { checkbox("Steps as rows", s.shows_rows(), on_rows) }
             }
             { checkbox("Every event", !s.view.detail.is_summary(), on_detail) }

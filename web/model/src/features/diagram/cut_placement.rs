@@ -44,7 +44,9 @@ fn axis_units_at(s: &Session, scene: &Scene, p: Point) -> f64 {
 
 /// A lane's first record after a point. Simultaneous events are split as they are drawn.
 fn first_record_after(s: &Session, scene: &Scene, node: NodeId, p: Point) -> RecordId {
-    let by_axis = s.record_bound_at(axis_units_at(s, scene, p));
+    let by_axis = s
+        .view
+        .record_bound_at(&s.document, axis_units_at(s, scene, p));
     let later = scene
         .events
         .iter()

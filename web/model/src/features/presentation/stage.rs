@@ -74,11 +74,15 @@ impl Caption {
                 ..Caption::default()
             };
         }
-        if let Some(comment) = s.comment() {
+        if let Some(comment) = s.player.comment(&s.document) {
             return Caption {
                 number: None,
                 text: s.run().scenario().replacements().apply(&comment.text),
-                remark: s.traffic_halt().map_or("", TrafficHalt::sentence).into(),
+                remark: s
+                    .player
+                    .traffic_halt(&s.document)
+                    .map_or("", TrafficHalt::sentence)
+                    .into(),
             };
         }
         let Some(index) = s.view.story.current_step(s.run()) else {

@@ -37,7 +37,7 @@ pub(super) fn stops(page: &Page) -> RefMut<'_, Stops> {
     let key = (
         s.document.scenario_cache_key(),
         s.run().scenario().until_us,
-        s.commentary_from_us(),
+        s.player.commentary_from_us(&s.document),
     );
     let mut stored = page.presentation.stops.borrow_mut();
     stored.take_if(|stops| stops.key != key);
@@ -71,7 +71,8 @@ fn find_stops(s: &Session, key: StopsKey) -> Stops {
         key,
         slides,
         sentences: s
-            .commentary_from_us()
+            .player
+            .commentary_from_us(&s.document)
             .map_or_else(Vec::new, |from_us| sentence_stops(&run, &story, from_us)),
     }
 }
@@ -125,7 +126,8 @@ pub(super) fn go_to_stop(page: &mut Page, target: SlideTarget) {
     if target == SlideTarget::Next {
         page.store.change(|s| {
             if s.player.has_been_live() && s.is_at_end() {
-                s.extend_past_consequences(s.player.playback.now_us());
+                s.document
+                    .extend_past_consequences(s.player.playback.now_us());
             }
         });
     }
@@ -147,7 +149,7 @@ fn find_goal(page: &Page, target: SlideTarget) -> PlaybackTarget {
     let s = page.store.read();
     let slides = stops.slides.iter();
     let mut moments = Vec::from_iter(slides.map(|stop| (stop.end_us, stop.end)));
-    if let Some(from_us) = s.commentary_from_us() {
+    if let Some(from_us) = s.player.commentary_from_us(&s.document) {
         // The start stays in any case.
         let prepared_count = moments.partition_point(|&(us, _)| us < from_us);
         moments.truncate(prepared_count.max(1));

@@ -135,7 +135,9 @@ fn crop(scene: &mut Scene, h: f32) {
 /// ones, the later has more to show.
 fn part_with_most_steps(session: &Session, view: &DiagramView, width: f64) -> Option<(f64, f64)> {
     let scale = view.scale.as_ref()?;
-    let span = (width - SPACING_WIDTH_MIN_PX.max(width) + session.axis_px()?).min(scale.length());
+    let span = (width - SPACING_WIDTH_MIN_PX.max(width)
+        + session.view.axis_px(&session.document)?)
+    .min(scale.length());
     let steps: Vec<f64> = session
         .view
         .story

@@ -161,13 +161,6 @@ impl Document {
 }
 
 impl Session {
-    /// Extends the run by the lab's typical time span.
-    fn extend_run(&mut self) {
-        self.document
-            .run
-            .extend(self.player.playback.now_us() + self.lab().spec().diagram.span_us);
-    }
-
     /// Clears all faults and plays until the system is idle.
     pub fn settle(&mut self) {
         let label = action_label(self.run(), &Action::Settle);
@@ -210,7 +203,7 @@ impl Session {
         let first_record = self.run().position();
         self.before_action(label);
         self.drop_unwanted_actions(&actions);
-        self.prepare_later_actions(&actions);
+        prepare_later_actions(self, &actions);
 
         // Keep a copy of the run, to find out what the actions change. Fork only after the later
         // actions are prepared, or these actions would seem to have prevented the dropped ones.
@@ -235,7 +228,7 @@ impl Session {
             self.player.playback.set_playing(true);
             // Extend the run, because the effect may wait for a timer: a disk, a bus, an election.
             if self.document.is_api_acting && self.document.has_timers() {
-                self.extend_run();
+                extend_run(self);
             }
         }
         self.viewer().switch_axis_if_marks_overlap();
@@ -268,33 +261,6 @@ impl Session {
         Ok(())
     }
 
-    /// Prepares the actions after the cursor for the insertion of `actions`, which renumbers later
-    /// records and messages.
-    ///
-    /// Later actions normally stay, and are made independent of ids. Guides and `window.lightcone`
-    /// leave the user's later actions in the old branch instead, because that is their released
-    /// behaviour, unless `actions` only change messages.
-    fn prepare_later_actions(&mut self, actions: &[Action]) {
-        let trace = self.run().trace();
-        if self.run().position() >= trace.len() {
-            return;
-        }
-        let simulated_us = trace.record(trace.len() - 1).at_us;
-
-        let now_us = self.player.playback.now_us();
-        let is_by_user = self.document.is_user_acting();
-        let only_changes_messages = actions
-            .iter()
-            .all(|action| matches!(action, Action::Message { .. }));
-        if is_by_user && self.player.has_been_live() {
-            self.document.discard_live_future(now_us);
-        } else if is_by_user || only_changes_messages {
-            self.document.stabilise_later_actions(is_by_user, now_us);
-        } else {
-            self.document.remove_user_actions_until(simulated_us);
-        }
-    }
-
     pub(super) fn replace_actions(&mut self, actions: Vec<PlannedAction>, description: String) {
         self.push_undo_step(description);
         let mut scenario = self.run().scenario().clone();
@@ -324,36 +290,13 @@ impl Session {
         let is_live =
             self.player.playback.is_live() || (self.player.has_been_live() && stands_still);
         if !is_live && (stands_still || !self.is_ended_by_script()) {
-            self.extend_past_consequences(self.player.playback.now_us());
+            self.document
+                .extend_past_consequences(self.player.playback.now_us());
         }
         if !self.is_holding() && !stands_still {
             self.viewer().play_story();
         }
         effect.map(|effect| effect.description)
-    }
-
-    /// Extends the run until everything up to `from_us` has played out.
-    pub(crate) fn extend_past_consequences(&mut self, from_us: u64) {
-        let mut run = self.run().fork();
-        let has_caught_up = run.seek_time(from_us, CATCH_UP_RECORDS_MAX);
-        if !has_caught_up {
-            return;
-        }
-
-        // An action without consequences needs some time after it, to show that there are none.
-        // The next action then does not share its instant.
-        let end = run.played_out(from_us);
-        let played_us = end.idle_from_us.unwrap_or(end.at_us);
-        let pause_us = if played_us == from_us {
-            AFTER_ACTION_US
-        } else {
-            0
-        };
-        let earliest_us = from_us
-            + running_timeouts_us(&self.document.frame)
-                .min()
-                .unwrap_or(pause_us);
-        self.document.extend_to(played_us.max(earliest_us));
     }
 
     /// Whether the run is an example that has played to its end, and that the user has neither
@@ -397,7 +340,8 @@ impl Session {
         self.on_run_replaced(0.0, None);
 
         if !had_script {
-            self.extend_past_consequences(last_action_us.unwrap_or(0));
+            self.document
+                .extend_past_consequences(last_action_us.unwrap_or(0));
         }
         self.viewer().play_story();
     }
@@ -446,5 +390,62 @@ impl Session {
             let at_us = target_us.unwrap_or(self.player.playback.view_us());
             self.viewer().start_long_seek(at_us);
         }
+    }
+}
+
+/// Extends the run by the lab's typical time span.
+fn extend_run(s: &mut Session) {
+    s.document
+        .run
+        .extend(s.player.playback.now_us() + s.lab().spec().diagram.span_us);
+}
+
+/// Prepares the actions after the cursor for the insertion of `actions`, which renumbers later
+/// records and messages.
+///
+/// Later actions normally stay, and are made independent of ids. Guides and `window.lightcone`
+/// leave the user's later actions in the old branch instead, because that is their released
+/// behaviour, unless `actions` only change messages.
+fn prepare_later_actions(s: &mut Session, actions: &[Action]) {
+    let trace = s.run().trace();
+    if s.run().position() >= trace.len() {
+        return;
+    }
+    let simulated_us = trace.record(trace.len() - 1).at_us;
+
+    let now_us = s.player.playback.now_us();
+    let is_by_user = s.document.is_user_acting();
+    let only_changes_messages = actions
+        .iter()
+        .all(|action| matches!(action, Action::Message { .. }));
+    if is_by_user && s.player.has_been_live() {
+        s.document.discard_live_future(now_us);
+    } else if is_by_user || only_changes_messages {
+        s.document.stabilise_later_actions(is_by_user, now_us);
+    } else {
+        s.document.remove_user_actions_until(simulated_us);
+    }
+}
+
+impl Document {
+    /// Extends the run until everything up to `from_us` has played out.
+    pub(crate) fn extend_past_consequences(&mut self, from_us: u64) {
+        let mut run = self.run().fork();
+        let has_caught_up = run.seek_time(from_us, CATCH_UP_RECORDS_MAX);
+        if !has_caught_up {
+            return;
+        }
+
+        // An action without consequences needs some time after it, to show that there are none.
+        // The next action then does not share its instant.
+        let end = run.played_out(from_us);
+        let played_us = end.idle_from_us.unwrap_or(end.at_us);
+        let pause_us = if played_us == from_us {
+            AFTER_ACTION_US
+        } else {
+            0
+        };
+        let earliest_us = from_us + running_timeouts_us(&self.frame).min().unwrap_or(pause_us);
+        self.extend_to(played_us.max(earliest_us));
     }
 }

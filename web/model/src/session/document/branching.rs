@@ -184,7 +184,7 @@ impl Session {
 
         self.viewer().on_cursor_moved();
         self.viewer().scroll_to_cursor();
-        self.refresh_comparison();
+        refresh_comparison(self);
     }
 
     /// Rebuilds the current branch from a changed scenario, keeping the time.
@@ -257,7 +257,7 @@ impl Session {
     /// Updates the tree and the comparison.
     pub(in crate::session) fn after_action(&mut self) {
         self.document.store_run_in_branch();
-        self.refresh_comparison();
+        refresh_comparison(self);
     }
 
     /// Creates an unchanged branch at the cursor.
@@ -427,24 +427,6 @@ impl Session {
         Some([(our_name, alone(self.run())), (their_name, theirs)])
     }
 
-    fn refresh_comparison(&mut self) {
-        let Some(Comparison {
-            branch: other,
-            variant,
-            ..
-        }) = self.document.comparison.take()
-        else {
-            return;
-        };
-        if let Some(Ok((_, scenario))) = variant
-            .as_ref()
-            .map(|target| self.document.comparison_scenario(target))
-        {
-            self.document.tree.replace_scenario(other, scenario);
-        }
-        self.compare_with_variant(other, variant);
-    }
-
     /// `variant` says how the other branch is derived from the current one.
     pub(in crate::session) fn compare_with_variant(
         &mut self,
@@ -465,7 +447,25 @@ impl Session {
         };
         comparison.seek(at_us);
         if comparison.first_difference.is_none() && at_us > comparison.until_us {
-            self.refresh_comparison();
+            refresh_comparison(self);
         }
     }
+}
+
+fn refresh_comparison(s: &mut Session) {
+    let Some(Comparison {
+        branch: other,
+        variant,
+        ..
+    }) = s.document.comparison.take()
+    else {
+        return;
+    };
+    if let Some(Ok((_, scenario))) = variant
+        .as_ref()
+        .map(|target| s.document.comparison_scenario(target))
+    {
+        s.document.tree.replace_scenario(other, scenario);
+    }
+    s.compare_with_variant(other, variant);
 }

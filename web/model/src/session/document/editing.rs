@@ -7,7 +7,7 @@ use super::script::recompiled;
 use super::undo::Typing;
 use crate::session::LaneSettings;
 use crate::session::view::viewport::initial_axis;
-use crate::session::{Document, DrawCommand, Session, StepEdit, can_draw};
+use crate::session::{Document, DrawCommand, Session, StepEdit, View, can_draw};
 use lightcone_base::json::{InputError, JsonValue};
 use lightcone_diagram::{DiagramIndex, default_view, step_at};
 use lightcone_protocol::Lab;
@@ -240,6 +240,59 @@ impl Session {
         next
     }
 
+    pub(crate) fn set_replacements(&mut self, replacements: &Replacements) {
+        let mut scenario = self.run().scenario().clone();
+        if scenario.replacements() == *replacements {
+            return;
+        }
+        scenario.set_replacements(replacements);
+        self.push_undo_step("change the figure’s words".into());
+        store_texts(self, scenario);
+    }
+
+    pub(crate) fn edit_steps(&mut self, edit: StepEdit) -> Result<(), String> {
+        let (label, scenario) = match &edit {
+            StepEdit::SetTitle(title) => ("change the title", self.document.with_title(title)),
+            StepEdit::SetSubtitle(subtitle) => {
+                ("change the subtitle", self.document.with_subtitle(subtitle))
+            }
+            // The user is about to type another text.
+            StepEdit::SetText(_, text) if text.trim().is_empty() => return Ok(()),
+            _ => {
+                let at_selection = self
+                    .view
+                    .event_for_new_step()
+                    .map(|id| step_at(self.run(), id));
+                self.view
+                    .story
+                    .edited(self.run(), edit.clone(), at_selection)?
+            }
+        };
+        self.before_typing(Typing::Steps(edit), label);
+        store_texts(self, scenario);
+        Ok(())
+    }
+
+    /// Continues the rebuild. Returns whether it did any work.
+    pub(crate) fn continue_rebuild(&mut self, should_yield: impl FnMut() -> bool) -> bool {
+        let Some(mut rebuild) = self
+            .document
+            .rebuild
+            .take()
+            .filter(|rebuild| rebuild.has_lab_of(self.run()))
+        else {
+            return false;
+        };
+        if rebuild.catch_up(self.run(), should_yield) {
+            finish_rebuild(self, rebuild);
+        } else {
+            self.document.rebuild = Some(rebuild);
+        }
+        true
+    }
+}
+
+impl Document {
     /// An empty title brings back the automatic one.
     fn with_title(&self, title: &str) -> Scenario {
         let title = title.trim();
@@ -256,90 +309,39 @@ impl Session {
         scenario.set_subtitle(Some(subtitle.trim().to_string()).filter(|text| !text.is_empty()));
         scenario
     }
+}
 
-    pub(crate) fn set_replacements(&mut self, replacements: &Replacements) {
-        let mut scenario = self.run().scenario().clone();
-        if scenario.replacements() == *replacements {
-            return;
-        }
-        scenario.set_replacements(replacements);
-        self.push_undo_step("change the figure’s words".into());
-        self.store_texts(scenario);
+fn store_texts(s: &mut Session, edited: Scenario) {
+    s.document.run.set_title(edited.title);
+    s.document.run.set_steps(edited.steps);
+    s.document.run_generation = super::new_run_generation();
+    s.after_action();
+    s.viewer().update_framing();
+}
+
+fn finish_rebuild(s: &mut Session, rebuild: Rebuild) {
+    let mut run = rebuild.finish(&mut s.document.tree);
+    let position = s.run().position();
+    let until_us = s.run().scenario().until_us;
+    run.extend(until_us);
+    run.seek_time(s.player.playback.now_us(), u32::MAX);
+    if run.position() != position {
+        run.seek(position);
     }
+    s.document.replace_run(run);
 
-    fn store_texts(&mut self, edited: Scenario) {
-        self.document.run.set_title(edited.title);
-        self.document.run.set_steps(edited.steps);
-        self.document.run_generation = super::new_run_generation();
-        self.after_action();
-        self.viewer().update_framing();
+    s.document.index = DiagramIndex::default();
+    s.viewer().on_cursor_moved();
+    if let Some(other) = s.document.comparison.as_ref().map(|c| c.branch) {
+        s.compare_with(Some(other));
     }
+}
 
+impl View {
     /// The selected event, unless it has a step already.
     pub fn event_for_new_step(&self) -> Option<RecordId> {
-        self.view.selection.selected()[0].filter(|id| {
-            self.view
-                .story
-                .steps()
-                .iter()
-                .all(|step| step.event.id != *id)
-        })
-    }
-
-    pub(crate) fn edit_steps(&mut self, edit: StepEdit) -> Result<(), String> {
-        let (label, scenario) = match &edit {
-            StepEdit::SetTitle(title) => ("change the title", self.with_title(title)),
-            StepEdit::SetSubtitle(subtitle) => {
-                ("change the subtitle", self.with_subtitle(subtitle))
-            }
-            // The user is about to type another text.
-            StepEdit::SetText(_, text) if text.trim().is_empty() => return Ok(()),
-            _ => {
-                let at_selection = self.event_for_new_step().map(|id| step_at(self.run(), id));
-                self.view
-                    .story
-                    .edited(self.run(), edit.clone(), at_selection)?
-            }
-        };
-        self.before_typing(Typing::Steps(edit), label);
-        self.store_texts(scenario);
-        Ok(())
-    }
-
-    /// Continues the rebuild. Returns whether it did any work.
-    pub(crate) fn continue_rebuild(&mut self, should_yield: impl FnMut() -> bool) -> bool {
-        let Some(mut rebuild) = self
-            .document
-            .rebuild
-            .take()
-            .filter(|rebuild| rebuild.has_lab_of(self.run()))
-        else {
-            return false;
-        };
-        if rebuild.catch_up(self.run(), should_yield) {
-            self.finish_rebuild(rebuild);
-        } else {
-            self.document.rebuild = Some(rebuild);
-        }
-        true
-    }
-
-    fn finish_rebuild(&mut self, rebuild: Rebuild) {
-        let mut run = rebuild.finish(&mut self.document.tree);
-        let position = self.run().position();
-        let until_us = self.run().scenario().until_us;
-        run.extend(until_us);
-        run.seek_time(self.player.playback.now_us(), u32::MAX);
-        if run.position() != position {
-            run.seek(position);
-        }
-        self.document.replace_run(run);
-
-        self.document.index = DiagramIndex::default();
-        self.viewer().on_cursor_moved();
-        if let Some(other) = self.document.comparison.as_ref().map(|c| c.branch) {
-            self.compare_with(Some(other));
-        }
+        self.selection.selected()[0]
+            .filter(|id| self.story.steps().iter().all(|step| step.event.id != *id))
     }
 }
 

@@ -28,42 +28,10 @@ impl Session {
     pub(crate) fn pause_at_delivery(&mut self, request: &RequestAction) {
         if self.player.playback.is_playing()
             && !self.player.playback.is_live()
-            && let Some(delivery) = self.find_delivery(request)
+            && let Some(delivery) = find_delivery(self, request)
         {
             self.player.playback.await_effect(Some(delivery));
         }
-    }
-
-    fn find_delivery(&self, request: &RequestAction) -> Option<FirstEffect> {
-        let node = request.node;
-        let operation = self.manual_operation(node)?;
-        if operation.name == request.operation.name {
-            return None;
-        }
-        let mut run = self.run().fork();
-        run.seek_time(run.scenario().until_us, RECORDS_MAX);
-        let reply = find_record(&run, self.run().position(), node, RecordKind::Reply)?;
-        let at_us = run.trace().record(reply).at_us;
-
-        // Try the answer. If the request has brought nothing, it ends without a message.
-        let answer = offered_request(self, node, operation, None)?;
-        run.seek_time(at_us, u32::MAX);
-        let first = run.position();
-        run.apply_action(answer.action, at_us);
-        run.seek_time(run.scenario().until_us, RECORDS_MAX);
-        let end = find_record(&run, first, node, RecordKind::Reply).unwrap_or(RecordId::MAX);
-        let is_sent =
-            find_record(&run, first, node, RecordKind::Send).is_some_and(|send| send < end);
-        is_sent.then(|| FirstEffect {
-            at_us,
-            record: step_input(run.trace(), reply),
-            description: format!(
-                "{} can now {}. Press Play to see what happens otherwise.",
-                self.document.process_name(node),
-                answer.label
-            ),
-            started_playback: true,
-        })
     }
 
     /// The last record of the selected delivery, if an action is its receiver's reaction to it. A
@@ -88,6 +56,37 @@ impl Session {
         (is_reaction && is_at_cursor && !self.is_holding())
             .then(|| *handler_of(self.run().trace(), selected).end())
     }
+}
+
+fn find_delivery(s: &Session, request: &RequestAction) -> Option<FirstEffect> {
+    let node = request.node;
+    let operation = s.manual_operation(node)?;
+    if operation.name == request.operation.name {
+        return None;
+    }
+    let mut run = s.run().fork();
+    run.seek_time(run.scenario().until_us, RECORDS_MAX);
+    let reply = find_record(&run, s.run().position(), node, RecordKind::Reply)?;
+    let at_us = run.trace().record(reply).at_us;
+
+    // Try the answer. If the request has brought nothing, it ends without a message.
+    let answer = offered_request(s, node, operation, None)?;
+    run.seek_time(at_us, u32::MAX);
+    let first = run.position();
+    run.apply_action(answer.action, at_us);
+    run.seek_time(run.scenario().until_us, RECORDS_MAX);
+    let end = find_record(&run, first, node, RecordKind::Reply).unwrap_or(RecordId::MAX);
+    let is_sent = find_record(&run, first, node, RecordKind::Send).is_some_and(|send| send < end);
+    is_sent.then(|| FirstEffect {
+        at_us,
+        record: step_input(run.trace(), reply),
+        description: format!(
+            "{} can now {}. Press Play to see what happens otherwise.",
+            s.document.process_name(node),
+            answer.label
+        ),
+        started_playback: true,
+    })
 }
 
 /// A process's first record of a kind between `from` and the cursor.

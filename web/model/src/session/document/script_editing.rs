@@ -3,7 +3,7 @@
 use super::script::{Compilation, placement_at};
 use super::undo::Typing;
 use crate::session::view::selection::{consequences, origin};
-use crate::session::{CommandEdit, NameTarget, Session, StoryStep, Viewer};
+use crate::session::{CommandEdit, Document, NameTarget, Session, StoryStep, Viewer};
 use lightcone_engine::{MessageInTransit, Run};
 use lightcone_scenario::{Scenario, add_leader_action_time};
 use lightcone_script::edit::{self, Insertion};
@@ -73,22 +73,6 @@ impl Session {
         self.document.script.has_produced(self.run_key())
     }
 
-    /// Replaces the run by that of a script for the same lab, and pauses at a time.
-    fn load_script(&mut self, compiled: CompiledScript, at_us: u64) {
-        let previous = self
-            .document
-            .replace_run(Run::new(compiled.scenario.clone()));
-        if previous.names() != self.run().names() {
-            self.view.forget_lanes();
-        }
-        self.document.script.set_edited(self.run_key(), compiled);
-        self.view.viewport.release_window();
-        self.view.viewport.follow_cursor();
-        self.view.selection.set_highlighted(Vec::new());
-        self.pause_in_new_run(at_us);
-        self.document.store_run_in_branch();
-    }
-
     pub(in crate::session) fn pause_in_new_run(&mut self, at_us: u64) {
         self.player.playback.pause();
         self.player.playback.set_long_seek_target_us(None);
@@ -111,8 +95,8 @@ impl Session {
         self.before_typing(Typing::Script, TYPING_UNDO_LABEL);
         let mermaid = (compiled.text() != text).then_some(text);
         let until_us = compiled.scenario.until_us;
-        self.load_script(compiled, until_us);
-        self.annotate(|scenario| {
+        load_script(self, compiled, until_us);
+        self.document.annotate(|scenario| {
             scenario.set_faulty_script(None);
             scenario.set_mermaid(mermaid);
         });
@@ -122,24 +106,18 @@ impl Session {
     /// Keeps a text that gives no run. The run stays that of the last text that did.
     pub(crate) fn set_faulty_script(&mut self, text: String) {
         self.before_typing(Typing::Script, TYPING_UNDO_LABEL);
-        self.annotate(|scenario| scenario.set_faulty_script(Some(text)));
+        self.document
+            .annotate(|scenario| scenario.set_faulty_script(Some(text)));
     }
 
     /// Goes back to the last text that compiled, or from Mermaid to its translation.
     pub(crate) fn discard_typed_script(&mut self) {
         self.push_undo_step("discard the text".into());
-        self.annotate(|scenario| match scenario.faulty_script() {
-            Some(_) => scenario.set_faulty_script(None),
-            None => scenario.set_mermaid(None),
-        });
-    }
-
-    /// Makes a change that affects neither the run nor its picture.
-    fn annotate(&mut self, change: impl FnOnce(&mut Scenario)) {
-        let mut scenario = self.run().scenario().clone();
-        change(&mut scenario);
-        self.document.run.set_steps(scenario.steps);
-        self.document.store_run_in_branch();
+        self.document
+            .annotate(|scenario| match scenario.faulty_script() {
+                Some(_) => scenario.set_faulty_script(None),
+                None => scenario.set_mermaid(None),
+            });
     }
 
     /// Rows only have an order, so the events then move to their places in it.
@@ -150,7 +128,7 @@ impl Session {
             })
         {
             let until_us = compiled.scenario.until_us;
-            self.load_script(compiled, until_us);
+            load_script(self, compiled, until_us);
         }
     }
 
@@ -164,7 +142,7 @@ impl Session {
         self.push_undo_step("rename".into());
         let selected = self.view.selection.selected();
         let until_us = renamed.scenario.until_us;
-        self.load_script(renamed, until_us);
+        load_script(self, renamed, until_us);
         self.view
             .selection
             .set_selected(selected.map(|id| id.filter(|id| *id < self.run().trace().len())));
@@ -224,19 +202,9 @@ impl Session {
         };
         self.push_undo_step(label.into());
         let until_us = compiled.scenario.until_us;
-        self.load_script(compiled, until_us);
+        load_script(self, compiled, until_us);
         self.document.script.set_dropped(dropped);
         Ok(())
-    }
-
-    /// Whether the user's actions go into the run's script, and not into the run itself.
-    fn acts_in_script(&self) -> bool {
-        // Guides and `window.lightcone` act on the run itself, because they rely on exact times. So
-        // does a live or presented run, whose script gets its lines afterwards.
-        let is_timed = self.is_growing() || self.stands_still();
-        let needs_run = self.document.is_guide_acting || self.document.is_api_acting || is_timed;
-        let uses_script = self.document.has_script() || self.is_holding();
-        uses_script && !needs_run
     }
 
     /// Performs a situation's actions. A fault for the leader is recorded as such, and not with the
@@ -256,24 +224,25 @@ impl Session {
         let view_us = self.player.playback.view_us();
         self.viewer().seek_time(view_us);
         let now_us = self.player.playback.now_us();
-        if self.acts_in_script() {
+        if acts_in_script(self) {
             let insertion = Insertion::Between(ActionTime::At(now_us));
-            return self.insert_command(command, label, insertion);
+            return insert_command(self, command, label, insertion);
         }
         self.apply_actions(actions, label);
-        self.annotate(|scenario| add_leader_action_time(scenario, now_us));
+        self.document
+            .annotate(|scenario| add_leader_action_time(scenario, now_us));
     }
 
     /// Adds the user's actions to the run's script. Returns false if they are to be applied to the
     /// run itself.
     pub(super) fn try_acting_in_script(&mut self, actions: &[Action], label: &str) -> bool {
-        if !self.acts_in_script() {
+        if !acts_in_script(self) {
             return false;
         }
 
         let commands: Vec<String> = actions
             .iter()
-            .filter_map(|action| self.command_for(action))
+            .filter_map(|action| command_for(self, action))
             .collect();
 
         // A time cannot name a place between two records of the same instant, so there the action
@@ -293,99 +262,13 @@ impl Session {
         } else {
             ActionTime::At(now_us)
         };
-        self.insert_command(&commands.join(" & "), label, Insertion::Between(time));
+        insert_command(self, &commands.join(" & "), label, Insertion::Between(time));
         true
-    }
-
-    #[split_point("script", Session)]
-    fn command_for(&self, action: &Action) -> Option<String> {
-        let mut action = action.clone();
-        if let Action::Message { which, surgery } = &mut action {
-            if let Some(command) = self.held_message_command(*which, *surgery) {
-                return Some(command);
-            }
-            let trace = self.run().trace();
-            match *which {
-                MessageSelector::Id(id)
-                    if id < trace.message_count()
-                        && trace.message(id).send < self.run().position() =>
-                {
-                    let message = trace.message(id);
-                    *which = MessageSelector::OnLink {
-                        from: message.from,
-                        to: message.to,
-                        n: message.n,
-                    };
-                }
-                // The message of a drawn arrow waits like any other.
-                MessageSelector::Id(_) if self.is_holding() => return None,
-                _ => {}
-            }
-        }
-        Some(action_command(self.run().scenario(), &action))
-    }
-
-    /// `in_the_past` applies unless the cursor is at the end.
-    #[split_point("script", Session)]
-    fn insert_command(&mut self, command: &str, label: &str, in_the_past: Insertion) {
-        let is_at_end = self.player.playback.now_us() >= self.run().scenario().until_us;
-        let insertion = if is_at_end {
-            Insertion::AtEnd
-        } else {
-            in_the_past
-        };
-        let edited = match self
-            .script_to_extend()
-            .and_then(|script| edit::insert(&script, self.run(), command, insertion))
-        {
-            Ok(edited) => edited,
-            Err(error) => return self.document.script.set_problem(Some(error.message)),
-        };
-        self.before_change(
-            label,
-            !is_at_end && (self.document.is_in_the_past() || !edited.dropped.is_empty()),
-        );
-        self.continue_own_steps();
-        let mut compiled = edited.compiled;
-        compiled
-            .scenario
-            .set_automatic_steps_from_us(self.run().scenario().automatic_steps_from_us());
-        let scenario = &compiled.scenario;
-        let added = edited.added;
-        let at_us = added
-            .as_ref()
-            .and_then(|added| added.at_us(self.run()))
-            .unwrap_or(scenario.until_us);
-        let is_last_held =
-            scenario.setup.is_holding_at(at_us) && compiled.placements.last() == added.as_ref();
-        let shown_us = if is_last_held {
-            scenario.until_us
-        } else {
-            at_us
-        };
-        self.load_script(compiled, shown_us);
-        if self.is_holding() {
-            // Nothing plays, so the later lines would stay out of the picture.
-            let until_us = self.run().scenario().until_us;
-            self.viewer().simulate_until(until_us);
-        }
-
-        self.document.script.set_dropped(edited.dropped);
-    }
-
-    /// The script, unless the panel shows a text that an earlier version has compiled differently.
-    fn shown_script(&self) -> Option<Rc<CompiledScript>> {
-        self.script().ok().filter(|script| {
-            self.run()
-                .scenario()
-                .last_script()
-                .is_none_or(|text| text == script.text())
-        })
     }
 
     /// The command of the selected event, or else the latest one that the cursor has passed.
     pub(crate) fn current_command(&self) -> Option<Placement> {
-        let script = self.shown_script()?;
+        let script = shown_script(self)?;
         let selected =
             self.view.selection.selected()[0].filter(|id| *id < self.run().trace().len());
         // Where lines overlap, the latest one need not be the event's cause.
@@ -437,10 +320,14 @@ impl Session {
         let now_us = self.player.playback.now_us();
         match (self.is_holding(), holds) {
             // Later actions would move by themselves.
-            (false, true) => {
-                self.insert_command("hold", "hold messages", Insertion::InsteadOfRest(now_us))
-            }
-            (true, false) => self.insert_command(
+            (false, true) => insert_command(
+                self,
+                "hold",
+                "hold messages",
+                Insertion::InsteadOfRest(now_us),
+            ),
+            (true, false) => insert_command(
+                self,
                 "continue",
                 "stop holding",
                 Insertion::Between(ActionTime::At(now_us)),
@@ -448,48 +335,166 @@ impl Session {
             _ => {}
         }
     }
+}
 
-    /// The `receive` or `lose` line for a change to a held message.
-    fn held_message_command(
-        &self,
-        which: MessageSelector,
-        change: MessageChange,
-    ) -> Option<String> {
-        let fate = match change {
-            MessageChange::Drop => MessageFate::Lose,
-            MessageChange::DeliverIn(_) => MessageFate::Receive,
-            MessageChange::Duplicate => return None,
-        };
-        if !self.is_holding() {
-            return None;
+/// Replaces the run by that of a script for the same lab, and pauses at a time.
+fn load_script(s: &mut Session, compiled: CompiledScript, at_us: u64) {
+    let previous = s.document.replace_run(Run::new(compiled.scenario.clone()));
+    if previous.names() != s.run().names() {
+        s.view.forget_lanes();
+    }
+    s.document.script.set_edited(s.run_key(), compiled);
+    s.view.viewport.release_window();
+    s.view.viewport.follow_cursor();
+    s.view.selection.set_highlighted(Vec::new());
+    s.pause_in_new_run(at_us);
+    s.document.store_run_in_branch();
+}
+
+/// Whether the user's actions go into the run's script, and not into the run itself.
+fn acts_in_script(s: &Session) -> bool {
+    // Guides and `window.lightcone` act on the run itself, because they rely on exact times. So
+    // does a live or presented run, whose script gets its lines afterwards.
+    let is_timed = s.player.is_growing(&s.document) || s.stands_still();
+    let needs_run = s.document.is_guide_acting || s.document.is_api_acting || is_timed;
+    let uses_script = s.document.has_script() || s.is_holding();
+    uses_script && !needs_run
+}
+
+#[split_point("script")]
+fn command_for(s: &Session, action: &Action) -> Option<String> {
+    let mut action = action.clone();
+    if let Action::Message { which, surgery } = &mut action {
+        if let Some(command) = held_message_command(s, *which, *surgery) {
+            return Some(command);
         }
+        let trace = s.run().trace();
+        match *which {
+            MessageSelector::Id(id)
+                if id < trace.message_count() && trace.message(id).send < s.run().position() =>
+            {
+                let message = trace.message(id);
+                *which = MessageSelector::OnLink {
+                    from: message.from,
+                    to: message.to,
+                    n: message.n,
+                };
+            }
+            // The message of a drawn arrow waits like any other.
+            MessageSelector::Id(_) if s.is_holding() => return None,
+            _ => {}
+        }
+    }
+    Some(action_command(s.run().scenario(), &action))
+}
 
-        let is_meant = |message: &MessageInTransit| {
-            [
-                MessageSelector::Id(message.id),
-                MessageSelector::Copy(message.id, message.copy),
-            ]
-            .contains(&which)
-        };
-        self.lanes()
-            .into_iter()
-            .flat_map(|node| self.run().in_transit_to(node))
-            .find(is_meant)
-            .map(|message| message_command(self.run(), message, fate))
+/// `in_the_past` applies unless the cursor is at the end.
+#[split_point("script")]
+fn insert_command(s: &mut Session, command: &str, label: &str, in_the_past: Insertion) {
+    let is_at_end = s.player.playback.now_us() >= s.run().scenario().until_us;
+    let insertion = if is_at_end {
+        Insertion::AtEnd
+    } else {
+        in_the_past
+    };
+    let edited = match script_to_extend(s)
+        .and_then(|script| edit::insert(&script, s.run(), command, insertion))
+    {
+        Ok(edited) => edited,
+        Err(error) => return s.document.script.set_problem(Some(error.message)),
+    };
+    s.before_change(
+        label,
+        !is_at_end && (s.document.is_in_the_past() || !edited.dropped.is_empty()),
+    );
+    s.continue_own_steps();
+    let mut compiled = edited.compiled;
+    compiled
+        .scenario
+        .set_automatic_steps_from_us(s.run().scenario().automatic_steps_from_us());
+    let scenario = &compiled.scenario;
+    let added = edited.added;
+    let at_us = added
+        .as_ref()
+        .and_then(|added| added.at_us(s.run()))
+        .unwrap_or(scenario.until_us);
+    let is_last_held =
+        scenario.setup.is_holding_at(at_us) && compiled.placements.last() == added.as_ref();
+    let shown_us = if is_last_held {
+        scenario.until_us
+    } else {
+        at_us
+    };
+    load_script(s, compiled, shown_us);
+    if s.is_holding() {
+        // Nothing plays, so the later lines would stay out of the picture.
+        let until_us = s.run().scenario().until_us;
+        s.viewer().simulate_until(until_us);
     }
 
-    /// A title in a script is the user's own, so an example's outdated title must not get there.
-    fn script_to_extend(&self) -> Result<Rc<CompiledScript>, ScriptError> {
-        let scenario = self.run().scenario();
-        if !scenario.has_outdated_title() || self.player.has_guide() {
-            return self.script();
-        }
-        let untitled = Scenario {
-            title: String::new(),
-            ..scenario.clone()
-        };
-        let text = lightcone_script::print(self.document.labs, &untitled);
-        lightcone_script::compile(self.document.labs, &text, Some(&untitled)).map(Rc::new)
+    s.document.script.set_dropped(edited.dropped);
+}
+
+/// The script, unless the panel shows a text that an earlier version has compiled differently.
+fn shown_script(s: &Session) -> Option<Rc<CompiledScript>> {
+    s.script().ok().filter(|script| {
+        s.run()
+            .scenario()
+            .last_script()
+            .is_none_or(|text| text == script.text())
+    })
+}
+
+/// The `receive` or `lose` line for a change to a held message.
+fn held_message_command(
+    s: &Session,
+    which: MessageSelector,
+    change: MessageChange,
+) -> Option<String> {
+    let fate = match change {
+        MessageChange::Drop => MessageFate::Lose,
+        MessageChange::DeliverIn(_) => MessageFate::Receive,
+        MessageChange::Duplicate => return None,
+    };
+    if !s.is_holding() {
+        return None;
+    }
+
+    let is_meant = |message: &MessageInTransit| {
+        [
+            MessageSelector::Id(message.id),
+            MessageSelector::Copy(message.id, message.copy),
+        ]
+        .contains(&which)
+    };
+    s.lanes()
+        .into_iter()
+        .flat_map(|node| s.run().in_transit_to(node))
+        .find(is_meant)
+        .map(|message| message_command(s.run(), message, fate))
+}
+
+/// A title in a script is the user's own, so an example's outdated title must not get there.
+fn script_to_extend(s: &Session) -> Result<Rc<CompiledScript>, ScriptError> {
+    let scenario = s.run().scenario();
+    if !scenario.has_outdated_title() || s.player.has_guide() {
+        return s.script();
+    }
+    let untitled = Scenario {
+        title: String::new(),
+        ..scenario.clone()
+    };
+    let text = lightcone_script::print(s.document.labs, &untitled);
+    lightcone_script::compile(s.document.labs, &text, Some(&untitled)).map(Rc::new)
+}
+
+impl Document {
+    /// Makes a change that affects neither the run nor its picture.
+    fn annotate(&mut self, change: impl FnOnce(&mut Scenario)) {
+        let mut scenario = self.run().scenario().clone();
+        change(&mut scenario);
+        self.run.set_steps(scenario.steps);
+        self.store_run_in_branch();
     }
 }
 
@@ -497,7 +502,7 @@ impl Viewer<'_> {
     /// Selects the event of the command at a byte of the script. Time moves only if the cursor has
     /// not reached it.
     pub(crate) fn select_command_at(&mut self, offset: usize) {
-        let Some(script) = self.shown_script() else {
+        let Some(script) = shown_script(self) else {
             return;
         };
         if self.view.question.is_open() {

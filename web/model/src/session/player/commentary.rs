@@ -3,7 +3,7 @@
 //! What the speaker has prepared is told by its steps, and all else by a [`Commentator`]. Playback
 //! goes on while a caption is read, but waits just before the event that would replace it.
 
-use crate::session::{ScenarioCacheKey, Session, Viewer};
+use crate::session::{Document, Player, ScenarioCacheKey, Session, Viewer};
 use lightcone_engine::Run;
 use lightcone_engine::story::Commentator;
 use lightcone_figures::slides::seconds_to_read;
@@ -38,60 +38,19 @@ struct Lookahead {
 }
 
 impl Session {
-    /// The time from which the commentary tells a presented run.
-    pub(crate) fn commentary_from_us(&self) -> Option<u64> {
-        let improvised_us = self
-            .improvised_from_us()
-            .filter(|_| !self.player.has_guide())?;
-        let scenario = self.run().scenario();
-        if self.player.has_been_live() && !scenario.effective_steps().is_empty() {
-            return scenario.automatic_steps_from_us();
-        }
-        Some(improvised_us)
-    }
-
-    fn is_commented(&self, run: &Run, id: RecordId) -> bool {
-        self.commentary_from_us()
-            .is_some_and(|us| run.trace().record(id).at_us >= us)
-    }
-
-    /// The commentary's sentence at the cursor, unless a step tells that part of the run.
-    pub(crate) fn comment(&self) -> Option<&Sentence> {
-        let latest = self.player.commentary.latest.as_ref()?;
-        let is_past = latest.record < self.run().position();
-        (is_past && self.is_commented(self.run(), latest.record)).then_some(latest)
-    }
-
-    /// The record and the words of the caption.
-    fn caption(&self) -> Option<(RecordId, &str)> {
-        if let Some(comment) = self.comment() {
-            return Some((comment.record, &comment.text));
-        }
-        let step = &self.view.story.steps()[self.view.story.current_step(self.run())?];
-        Some((step.event.id, &step.event.step.says))
-    }
-
-    fn paces_by_captions(&self) -> bool {
-        let playback = &self.player.playback;
-        self.player.is_presented()
-            && !self.player.has_guide()
-            && playback.tells_story()
-            && playback.pace().is_finite()
-    }
-
     /// Whether the audience is still reading.
     pub(super) fn is_caption_unread(&self) -> bool {
         let (record, unread_s) = self.player.commentary.reading;
-        let is_new = self.caption().map(|(record, _)| record) != record;
-        self.paces_by_captions() && (is_new || unread_s > 0.0)
+        let is_new = caption(self).map(|(record, _)| record) != record;
+        self.player.paces_by_captions() && (is_new || unread_s > 0.0)
     }
 
     /// Counts `seconds` as reading time, and returns the time that playback must not pass.
     pub(super) fn wait_for_caption(&mut self, seconds: f64) -> f64 {
-        if !self.paces_by_captions() {
+        if !self.player.paces_by_captions() {
             return f64::MAX;
         }
-        let caption = self.caption();
+        let caption = caption(self);
         let (record, needed_s) = (
             caption.map(|(id, _)| id),
             caption.map_or(0.0, |(_, text)| seconds_to_read(text)),
@@ -103,65 +62,108 @@ impl Session {
         }
         reading.1 -= seconds * pace;
 
-        let ahead = self.current_lookahead();
+        let ahead = current_lookahead(self);
         self.player.commentary.lookahead = Some(ahead);
         let waits = ahead.has_caption && self.is_caption_unread();
         let limit_us = ahead.until_us.saturating_sub(waits.into());
         (limit_us as f64).max(self.player.playback.view_us())
     }
+}
 
-    fn current_lookahead(&self) -> Lookahead {
-        let scenario = self.document.scenario_cache_key();
-        let is_current = |ahead: &Lookahead| {
-            ahead.scenario == scenario
-                && ahead.from <= self.run().position()
-                && ahead.until_us > self.player.playback.now_us()
-        };
-        let known = self.player.commentary.lookahead.filter(is_current);
-        known.unwrap_or_else(|| {
-            let (until_us, has_caption) = self.look_for_caption();
-            Lookahead {
-                scenario,
-                from: self.run().position(),
-                until_us,
-                has_caption,
-            }
-        })
-    }
-
-    /// The time of the next caption and `true`, or else the time up to which there is none.
-    fn look_for_caption(&self) -> (u64, bool) {
-        let mut run = self.run().fork();
-        let mut commentator = self.player.commentary.commentator.clone();
-        for _ in 0..LOOKAHEAD_INSTANTS_MAX {
-            let first = run.position();
-            if !run.step() {
-                return (u64::MAX, false);
-            }
-            run.seek_time(run.now_us(), INSTANT_RECORDS_MAX);
-            let end = run.position();
-            let has_comment = commentator
-                .as_mut()
-                .is_some_and(|(_, commentator)| !commentator.read(&run, end).is_empty());
-            let has_caption = if self.is_commented(&run, first) {
-                has_comment
-            } else {
-                let mut steps = self.view.story.steps().iter();
-                steps.any(|step| (first..end).contains(&step.event.id))
-            };
-            if has_caption {
-                return (run.now_us(), true);
-            }
+impl Player {
+    /// The time from which the commentary tells a presented run.
+    pub(crate) fn commentary_from_us(&self, document: &Document) -> Option<u64> {
+        let improvised_us = self
+            .improvised_from_us(document)
+            .filter(|_| !self.has_guide())?;
+        let scenario = document.run().scenario();
+        if self.has_been_live() && !scenario.effective_steps().is_empty() {
+            return scenario.automatic_steps_from_us();
         }
-        (run.now_us(), false)
+        Some(improvised_us)
     }
+
+    fn is_commented(&self, document: &Document, run: &Run, id: RecordId) -> bool {
+        self.commentary_from_us(document)
+            .is_some_and(|us| run.trace().record(id).at_us >= us)
+    }
+
+    /// The commentary's sentence at the cursor, unless a step tells that part of the run.
+    pub(crate) fn comment(&self, document: &Document) -> Option<&Sentence> {
+        let latest = self.commentary.latest.as_ref()?;
+        let is_past = latest.record < document.run().position();
+        (is_past && self.is_commented(document, document.run(), latest.record)).then_some(latest)
+    }
+
+    fn paces_by_captions(&self) -> bool {
+        let playback = &self.playback;
+        self.is_presented()
+            && !self.has_guide()
+            && playback.tells_story()
+            && playback.pace().is_finite()
+    }
+}
+
+/// The record and the words of the caption.
+fn caption(s: &Session) -> Option<(RecordId, &str)> {
+    if let Some(comment) = s.player.comment(&s.document) {
+        return Some((comment.record, &comment.text));
+    }
+    let step = &s.view.story.steps()[s.view.story.current_step(s.run())?];
+    Some((step.event.id, &step.event.step.says))
+}
+
+fn current_lookahead(s: &Session) -> Lookahead {
+    let scenario = s.document.scenario_cache_key();
+    let is_current = |ahead: &Lookahead| {
+        ahead.scenario == scenario
+            && ahead.from <= s.run().position()
+            && ahead.until_us > s.player.playback.now_us()
+    };
+    let known = s.player.commentary.lookahead.filter(is_current);
+    known.unwrap_or_else(|| {
+        let (until_us, has_caption) = look_for_caption(s);
+        Lookahead {
+            scenario,
+            from: s.run().position(),
+            until_us,
+            has_caption,
+        }
+    })
+}
+
+/// The time of the next caption and `true`, or else the time up to which there is none.
+fn look_for_caption(s: &Session) -> (u64, bool) {
+    let mut run = s.run().fork();
+    let mut commentator = s.player.commentary.commentator.clone();
+    for _ in 0..LOOKAHEAD_INSTANTS_MAX {
+        let first = run.position();
+        if !run.step() {
+            return (u64::MAX, false);
+        }
+        run.seek_time(run.now_us(), INSTANT_RECORDS_MAX);
+        let end = run.position();
+        let has_comment = commentator
+            .as_mut()
+            .is_some_and(|(_, commentator)| !commentator.read(&run, end).is_empty());
+        let has_caption = if s.player.is_commented(&s.document, &run, first) {
+            has_comment
+        } else {
+            let mut steps = s.view.story.steps().iter();
+            steps.any(|step| (first..end).contains(&step.event.id))
+        };
+        if has_caption {
+            return (run.now_us(), true);
+        }
+    }
+    (run.now_us(), false)
 }
 
 impl Viewer<'_> {
     /// Call this when the cursor has moved.
     pub(super) fn update_commentary(&mut self) {
         let known = self.player_mut().commentary.commentator.take();
-        if self.commentary_from_us().is_none() {
+        if self.player.commentary_from_us(&self.document).is_none() {
             self.player_mut().commentary.latest = None;
             return;
         }

@@ -85,9 +85,9 @@ impl Session {
         // Simulate up to the target. If the frame's budget runs out first, show the time that the
         // run has reached.
         let before = self.run().position();
-        let is_growing = self.is_growing();
+        let is_growing = self.player.is_growing(&self.document);
         let limit_us = self.wait_for_caption(seconds);
-        let target_us = self.next_target_us(seconds, limit_us);
+        let target_us = next_target_us(self, seconds, limit_us);
         let has_arrived = self
             .viewer()
             .cursor()
@@ -111,55 +111,54 @@ impl Session {
             self.grow(seconds);
         }
         self.viewer().keep_cursor_in_view();
-        if self.is_at_end() || (has_moved && self.is_at_last_told_event()) {
+        if self.is_at_end() || (has_moved && is_at_last_told_event(self)) {
             self.player.playback.pause();
         }
         true
     }
+}
 
-    /// Whether the playback of an example has reached the end of its story. What follows is only
-    /// routine, after which the panes would have nothing left to show. A lesson is written to end
-    /// with its story.
-    fn is_at_last_told_event(&self) -> bool {
-        let is_example = self.view.story.is_builtin()
-            && self
-                .document
-                .builtin()
-                .is_some_and(|builtin| !builtin.is_lesson());
-        let now_us = self.player.playback.view_us();
-        let is_followed = |(run, _): (&Run, _)| run.trace().last_us() as f64 > now_us;
-        let last = self.view.story.steps().last();
-        is_example
-            && self.whole_run().is_some_and(is_followed)
-            && self.player.playback.tells_story()
-            && !self.player.playback.is_live()
-            && self.document.comparison().is_none()
-            && last.is_some_and(|step| step.at_us as f64 == now_us)
-    }
+/// Whether the playback of an example has reached the end of its story. What follows is only
+/// routine, after which the panes would have nothing left to show. A lesson is written to end
+/// with its story.
+fn is_at_last_told_event(s: &Session) -> bool {
+    let is_example = s.view.story.is_builtin()
+        && s.document
+            .builtin()
+            .is_some_and(|builtin| !builtin.is_lesson());
+    let now_us = s.player.playback.view_us();
+    let is_followed = |(run, _): (&Run, _)| run.trace().last_us() as f64 > now_us;
+    let last = s.view.story.steps().last();
+    is_example
+        && s.whole_run().is_some_and(is_followed)
+        && s.player.playback.tells_story()
+        && !s.player.playback.is_live()
+        && s.document.comparison().is_none()
+        && last.is_some_and(|step| step.at_us as f64 == now_us)
+}
 
-    fn next_target_us(&mut self, seconds: f64, limit_us: f64) -> f64 {
-        // Without a forecast, the timeline has no room yet that the cursor could cross.
-        let lacks_room =
-            self.has_timeline() && !self.view.has_forecast() && !self.document.is_in_the_past();
-        if self.is_growing() || lacks_room || self.playback_rules().follows_each_message {
-            return self.next_live_target_us(seconds, limit_us);
-        }
-        let rows = self.rows().cloned();
-        let scale = rows
-            .as_ref()
-            .map(|rows| rows.scale())
-            .or(self.view.viewport.scale());
-        let course = Course {
-            until_us: self.document.playback_end_us(),
-            last_arrival_us: last_significant_arrival_us(self.run(), self.frame(), self.index()),
-            steps: self.view.story.steps(),
-            fitted_axis: scale.map(|scale| (scale, self.axis_px().unwrap_or(0.0))),
-        };
-        self.player
-            .playback
-            .next_target_us(seconds, &course)
-            .min(limit_us)
+fn next_target_us(s: &mut Session, seconds: f64, limit_us: f64) -> f64 {
+    // Without a forecast, the timeline has no room yet that the cursor could cross.
+    let lacks_room =
+        s.view.has_timeline(&s.document) && !s.view.has_forecast() && !s.document.is_in_the_past();
+    if s.player.is_growing(&s.document) || lacks_room || s.playback_rules().follows_each_message {
+        return s.next_live_target_us(seconds, limit_us);
     }
+    let rows = s.rows().cloned();
+    let scale = rows
+        .as_ref()
+        .map(|rows| rows.scale())
+        .or(s.view.viewport.scale());
+    let course = Course {
+        until_us: s.document.playback_end_us(),
+        last_arrival_us: last_significant_arrival_us(s.run(), s.frame(), s.index()),
+        steps: s.view.story.steps(),
+        fitted_axis: scale.map(|scale| (scale, s.view.axis_px(&s.document).unwrap_or(0.0))),
+    };
+    s.player
+        .playback
+        .next_target_us(seconds, &course)
+        .min(limit_us)
 }
 
 impl Viewer<'_> {

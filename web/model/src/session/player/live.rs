@@ -5,7 +5,7 @@
 
 use super::live_speed::{LiveSpeed, mean_delay_us, running_timeouts_us};
 use super::traffic::TrafficState;
-use crate::session::{LiveCommand, Player, Session};
+use crate::session::{Document, LiveCommand, Player, Session};
 use lightcone_diagram::{Axis, DetailLevel};
 use lightcone_engine::story::Story;
 use lightcone_spec::TIME_US_MAX;
@@ -49,7 +49,8 @@ impl Session {
             && self.run().position() == self.run().trace().len();
         // A violation stops a live run just before its last records.
         let is_interrupted = self.player.live.has_started && self.is_at_end();
-        let is_directed = self.is_holding() || self.is_drawing() || self.player.has_guide();
+        let is_directed =
+            self.is_holding() || self.view.is_drawing(&self.document) || self.player.has_guide();
         (has_ended || is_interrupted) && !self.player.playback.is_playing() && !is_directed
     }
 
@@ -103,42 +104,25 @@ impl Session {
         is_meant && is_pause && self.document.is_user_acting()
     }
 
-    /// Whether playback is live, and has passed all that was planned.
-    pub fn is_growing(&self) -> bool {
-        self.player.playback.is_live()
-            && self.player.playback.now_us() >= self.run().scenario().until_us
-    }
-
-    pub(crate) fn is_at_live_limit(&self) -> bool {
-        self.run().position() >= LIVE_RECORDS_MAX || self.player.playback.now_us() >= TIME_US_MAX
-    }
-
     /// Whether a live run stands still until the user acts.
     pub fn awaits_action(&self) -> bool {
-        self.is_growing()
+        self.player.is_growing(&self.document)
             && !self.player.sends_requests()
             && self
+                .document
                 .rest_us()
                 .is_some_and(|us| self.player.playback.now_us() >= us)
             && !self.view.viewport.is_gliding()
     }
 
-    /// The time at which the clock stops, if nothing is pending.
-    fn rest_us(&self) -> Option<u64> {
-        if !self.frame().in_flight.is_empty() || running_timeouts_us(self.frame()).next().is_some()
-        {
-            return None;
-        }
-        // An undelivered message counts as pending even if its sender is down and cannot resend it.
-        let is_idle = !self.run().has_pending_events() || self.run().fork().next_us().is_none();
-        is_idle.then(|| self.run().trace().last_us() + REST_DELAYS * mean_delay_us(self.run()))
-    }
-
     /// The time to play to after `seconds` of real time, if what comes next is not known.
     pub(super) fn next_live_target_us(&mut self, seconds: f64, limit_us: f64) -> f64 {
         // A run that has an end plays up to it, even through a silence.
-        let end_us = if self.is_growing() {
-            let stop_us = self.next_traffic_us().or_else(|| self.rest_us());
+        let end_us = if self.player.is_growing(&self.document) {
+            let stop_us = self
+                .player
+                .next_traffic_us(&self.document)
+                .or_else(|| self.document.rest_us());
             stop_us.unwrap_or(u64::MAX).min(TIME_US_MAX) as f64
         } else {
             self.document.playback_end_us()
@@ -167,7 +151,7 @@ impl Session {
     /// Makes the time that has passed part of the scenario.
     pub(in crate::session) fn grow(&mut self, seconds: f64) {
         self.document.grow(self.player.playback.now_us());
-        if self.is_at_live_limit() {
+        if self.player.is_at_live_limit(&self.document) {
             self.player.playback.pause();
         }
         if self.player.playback.is_playing() {
@@ -175,5 +159,29 @@ impl Session {
         }
         self.viewer().update_framing();
         self.view.viewport.glide(seconds);
+    }
+}
+
+impl Player {
+    /// Whether playback is live, and has passed all that was planned.
+    pub fn is_growing(&self, document: &Document) -> bool {
+        self.playback.is_live() && self.playback.now_us() >= document.run().scenario().until_us
+    }
+
+    pub(crate) fn is_at_live_limit(&self, document: &Document) -> bool {
+        document.run().position() >= LIVE_RECORDS_MAX || self.playback.now_us() >= TIME_US_MAX
+    }
+}
+
+impl Document {
+    /// The time at which the clock stops, if nothing is pending.
+    fn rest_us(&self) -> Option<u64> {
+        if !self.frame().in_flight.is_empty() || running_timeouts_us(self.frame()).next().is_some()
+        {
+            return None;
+        }
+        // An undelivered message counts as pending even if its sender is down and cannot resend it.
+        let is_idle = !self.run().has_pending_events() || self.run().fork().next_us().is_none();
+        is_idle.then(|| self.run().trace().last_us() + REST_DELAYS * mean_delay_us(self.run()))
     }
 }

@@ -2,7 +2,7 @@
 //! after a detour.
 
 use crate::session::document::undo::UndoStep;
-use crate::session::{Player, SavedSession, Session, WorkLink};
+use crate::session::{Document, Player, SavedSession, Session, WorkLink};
 use lightcone_scenario::Scenario;
 use lightcone_trace::{Action, ActionTime, PlannedAction};
 use std::rc::Rc;
@@ -54,64 +54,39 @@ impl Session {
             hides_future: is_talk
                 && self.document.comparison().is_none()
                 && self.view.has_forecast(),
-            follows_each_message: self.improvised_from_us().is_some(),
+            follows_each_message: self.player.improvised_from_us(&self.document).is_some(),
         }
     }
 
     pub(crate) fn set_presented(&mut self, is_presented: bool) {
         self.store_detour_apart();
-        self.player.talk = is_presented.then(|| self.talk_at_cursor());
+        self.player.talk = is_presented.then(|| talk_at_cursor(self));
         self.player
             .playback
             .forget_stops_from(self.run().position());
         self.viewer().on_cursor_moved();
     }
 
-    fn talk_at_cursor(&mut self) -> Talk {
-        Talk {
-            bookmark: self.capture_undo_step(String::new()),
-            prepared: self.run().scenario().clone(),
-            title: self.lasting_title(),
-            was_live: self.player.live.has_started,
-        }
-    }
-
-    /// An automatic title lists what has happened, which a live run would soon outgrow.
-    fn lasting_title(&self) -> String {
-        let scenario = self.run().scenario();
-        if self.player.has_been_live() && self.title() != scenario.name() {
-            return scenario.replacements().apply(self.lab().spec().title);
-        }
-        self.shown_title()
-    }
-
     /// Takes the open run as the prepared one, if a run is presented.
     pub fn restart_talk(&mut self) {
         if self.player.is_presented() {
-            self.player.talk = Some(self.talk_at_cursor());
+            self.player.talk = Some(talk_at_cursor(self));
         }
     }
 
     /// Call this before each command that may begin a detour.
     pub(crate) fn move_bookmark(&mut self) {
-        if !self.player.live.has_started && !self.is_on_detour() {
+        if !self.player.live.has_started && !self.player.is_on_detour(&self.document) {
             self.restart_talk();
         }
-    }
-
-    /// The talk, if the speaker is on a detour from it: its run has been changed, or has gone live.
-    /// A guide has its own way back.
-    fn detour(&self) -> Option<&Talk> {
-        let talk = self.player.talk.as_ref()?;
-        let is_changed = self.player.live.has_started || *self.run().scenario() != talk.prepared;
-        (is_changed && !talk.was_live && !self.player.has_guide()).then_some(talk)
     }
 
     /// Makes a detour a piece of work of its own, so that it is never saved over the prepared run.
     pub(in crate::session) fn store_detour_apart(&mut self) {
         let work = &self.document.tree().work;
         if self
-            .detour()
+            .player
+            .detour(&self.document)
             .is_some_and(|talk| Rc::ptr_eq(&talk.bookmark.tree.work, work))
         {
             let link = WorkLink {
@@ -122,53 +97,22 @@ impl Session {
         }
     }
 
-    /// Where the speaker has left the talk, during a detour.
-    pub(crate) fn saved_talk(&self) -> Option<SavedSession> {
-        let bookmark = &self.detour()?.bookmark;
-        Some(SavedSession {
-            hash: String::new(),
-            tree: bookmark.tree.clone(),
-            at_us: bookmark.at_us as u64,
-            position: bookmark.position,
-            view_settings: bookmark.view_settings.clone(),
-            compared: None,
-        })
-    }
-
     /// Takes the open run as a detour from this talk.
     pub(crate) fn resume_detour(&mut self, talk: SavedSession) {
-        self.player.talk = Some(Session::from_saved(self.labs(), talk).talk_at_cursor());
-    }
-
-    pub fn is_on_detour(&self) -> bool {
-        self.detour().is_some()
+        self.player.talk = Some(talk_at_cursor(&mut Session::from_saved(self.labs(), talk)));
     }
 
     /// It stands still while the speaker improvises. A new one would give away how that ends.
     pub fn stage_title(&self) -> String {
         match &self.player.talk {
-            Some(talk) if self.improvised_from_us().is_some() && !self.player.has_guide() => {
+            Some(talk)
+                if self.player.improvised_from_us(&self.document).is_some()
+                    && !self.player.has_guide() =>
+            {
                 talk.title.clone()
             }
             _ => self.shown_title(),
         }
-    }
-
-    /// The time from which a presented run is not what the speaker has prepared.
-    pub(crate) fn improvised_from_us(&self) -> Option<u64> {
-        if self.player.is_presented() && self.player.live.has_started {
-            return Some(0);
-        }
-        let talk = self.detour()?;
-        let trace = self.run().trace();
-        let actions = self.run().scenario().acts.iter();
-        let times_us = actions
-            .filter(|action| talk.is_improvised(action))
-            .filter_map(|action| match action.when {
-                ActionTime::At(us) => Some(us),
-                ActionTime::After(id) => (id < trace.len()).then(|| trace.record(id).at_us),
-            });
-        Some(times_us.fold(talk.bookmark.at_us as u64, u64::min))
     }
 
     /// Removes the later actions that would surprise the speaker after `actions`: those of an
@@ -191,7 +135,11 @@ impl Session {
 
     /// Undo leads back to the detour.
     pub(crate) fn return_to_talk(&mut self) {
-        let Some(bookmark) = self.detour().map(|talk| talk.bookmark.clone()) else {
+        let Some(bookmark) = self
+            .player
+            .detour(&self.document)
+            .map(|talk| talk.bookmark.clone())
+        else {
             return;
         };
         self.push_undo_step("return to the talk".into());
@@ -200,5 +148,67 @@ impl Session {
         let view_settings = bookmark.view_settings.clone();
         self.restore_undo_step(bookmark);
         let _ = self.viewer().apply_view_settings(&view_settings);
+    }
+}
+
+fn talk_at_cursor(s: &mut Session) -> Talk {
+    Talk {
+        bookmark: s.capture_undo_step(String::new()),
+        prepared: s.run().scenario().clone(),
+        title: lasting_title(s),
+        was_live: s.player.live.has_started,
+    }
+}
+
+/// An automatic title lists what has happened, which a live run would soon outgrow.
+fn lasting_title(s: &Session) -> String {
+    let scenario = s.run().scenario();
+    if s.player.has_been_live() && s.title() != scenario.name() {
+        return scenario.replacements().apply(s.lab().spec().title);
+    }
+    s.shown_title()
+}
+
+impl Player {
+    /// The talk, if the speaker is on a detour from it: its run has been changed, or has gone live.
+    /// A guide has its own way back.
+    fn detour(&self, document: &Document) -> Option<&Talk> {
+        let talk = self.talk.as_ref()?;
+        let is_changed = self.live.has_started || *document.run().scenario() != talk.prepared;
+        (is_changed && !talk.was_live && !self.has_guide()).then_some(talk)
+    }
+
+    /// Where the speaker has left the talk, during a detour.
+    pub(crate) fn saved_talk(&self, document: &Document) -> Option<SavedSession> {
+        let bookmark = &self.detour(document)?.bookmark;
+        Some(SavedSession {
+            hash: String::new(),
+            tree: bookmark.tree.clone(),
+            at_us: bookmark.at_us as u64,
+            position: bookmark.position,
+            view_settings: bookmark.view_settings.clone(),
+            compared: None,
+        })
+    }
+
+    pub fn is_on_detour(&self, document: &Document) -> bool {
+        self.detour(document).is_some()
+    }
+
+    /// The time from which a presented run is not what the speaker has prepared.
+    pub(crate) fn improvised_from_us(&self, document: &Document) -> Option<u64> {
+        if self.is_presented() && self.live.has_started {
+            return Some(0);
+        }
+        let talk = self.detour(document)?;
+        let trace = document.run().trace();
+        let actions = document.run().scenario().acts.iter();
+        let times_us = actions
+            .filter(|action| talk.is_improvised(action))
+            .filter_map(|action| match action.when {
+                ActionTime::At(us) => Some(us),
+                ActionTime::After(id) => (id < trace.len()).then(|| trace.record(id).at_us),
+            });
+        Some(times_us.fold(talk.bookmark.at_us as u64, u64::min))
     }
 }

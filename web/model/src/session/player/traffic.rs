@@ -6,7 +6,7 @@
 mod plan;
 
 use super::live_speed::has_drawn_message_in_transit;
-use crate::session::{Player, Session};
+use crate::session::{Document, Player, Session};
 use lightcone_scenario::Scenario;
 use lightcone_trace::Action;
 use plan::{Plan, TimedAction, next_plan};
@@ -69,15 +69,6 @@ impl Player {
 }
 
 impl Session {
-    pub fn traffic_halt(&self) -> Option<TrafficHalt> {
-        let traffic = &self.player.live.traffic;
-        if traffic.planned_for == self.run_version() {
-            traffic.halt
-        } else {
-            None
-        }
-    }
-
     pub(in crate::session) fn set_sending_requests(&mut self, is_on: bool) {
         self.player.live.traffic = TrafficState {
             is_on,
@@ -118,89 +109,102 @@ impl Session {
         self.replace(next, "start a fresh run".into());
     }
 
-    /// The time of the current pattern's next action. The user's own action ends a pattern.
-    pub(super) fn next_traffic_us(&self) -> Option<u64> {
-        let traffic = &self.player.live.traffic;
-        let at_us = traffic.remaining.first()?.at_us;
-        let is_valid =
-            traffic.planned_for == self.run_version() && at_us >= self.player.playback.now_us();
-        is_valid.then_some(at_us)
-    }
-
     /// Continues the current pattern, or starts the next once the last one has played out.
     pub(super) fn send_request_if_due(&mut self, seconds: f64) {
         if !self.player.sends_requests() || self.is_caption_unread() {
             return;
         }
-        if self.next_traffic_us().is_none() {
+        if self.player.next_traffic_us(&self.document).is_none() {
             self.player.live.traffic.remaining.clear();
-            if self.has_waited_for_pattern(seconds) {
-                self.plan_pattern();
+            if has_waited_for_pattern(self, seconds) {
+                plan_pattern(self);
             }
         }
-        if self.next_traffic_us() == Some(self.player.playback.now_us()) {
-            self.perform_due_actions();
+        if self.player.next_traffic_us(&self.document) == Some(self.player.playback.now_us()) {
+            perform_due_actions(self);
+        }
+    }
+}
+
+impl Player {
+    pub fn traffic_halt(&self, document: &Document) -> Option<TrafficHalt> {
+        let traffic = &self.live.traffic;
+        if traffic.planned_for == document.run_version() {
+            traffic.halt
+        } else {
+            None
         }
     }
 
+    /// The time of the current pattern's next action. The user's own action ends a pattern.
+    pub(super) fn next_traffic_us(&self, document: &Document) -> Option<u64> {
+        let traffic = &self.live.traffic;
+        let at_us = traffic.remaining.first()?.at_us;
+        let is_valid =
+            traffic.planned_for == document.run_version() && at_us >= self.playback.now_us();
+        is_valid.then_some(at_us)
+    }
+}
+
+impl Document {
     fn run_version(&self) -> RunVersion {
         RunVersion {
-            generation: self.document.scenario_cache_key().run_generation,
+            generation: self.scenario_cache_key().run_generation,
             action_count: self.run().scenario().acts.len(),
         }
     }
+}
 
-    fn has_waited_for_pattern(&mut self, seconds: f64) -> bool {
-        let is_busy = if self.lab().script_profile().has_sequential_requests {
-            self.run().has_pending_events()
-        } else {
-            has_drawn_message_in_transit(self.run(), self.index(), self.frame())
-        };
+fn has_waited_for_pattern(s: &mut Session, seconds: f64) -> bool {
+    let is_busy = if s.lab().script_profile().has_sequential_requests {
+        s.run().has_pending_events()
+    } else {
+        has_drawn_message_in_transit(s.run(), s.index(), s.frame())
+    };
 
-        let traffic = &mut self.player.live.traffic;
-        traffic.waited_s += seconds;
-        traffic.quiet_s = if is_busy {
-            0.0
-        } else {
-            traffic.quiet_s + seconds
-        };
-        traffic.waited_s.min(traffic.quiet_s) >= PAUSE_S || traffic.waited_s >= INTERVAL_S_MAX
-    }
+    let traffic = &mut s.player.live.traffic;
+    traffic.waited_s += seconds;
+    traffic.quiet_s = if is_busy {
+        0.0
+    } else {
+        traffic.quiet_s + seconds
+    };
+    traffic.waited_s.min(traffic.quiet_s) >= PAUSE_S || traffic.waited_s >= INTERVAL_S_MAX
+}
 
-    fn plan_pattern(&mut self) {
-        let plan = next_plan(self, self.player.live.traffic.turn);
-        let version = self.run_version();
-        let traffic = &mut self.player.live.traffic;
-        traffic.planned_for = version;
-        traffic.waited_s = 0.0;
-        traffic.halt = None;
-        match plan {
-            Plan::Send { turn, actions } => {
-                traffic.turn = turn + 1;
-                traffic.remaining = actions;
-                traffic.quiet_s = 0.0;
-            }
-            Plan::Wait if traffic.quiet_s < UNEXPLAINED_QUIET_S_MAX => {}
-            Plan::Wait => traffic.halt = Some(TrafficHalt::Blocked),
-            Plan::Finished => {
-                traffic.is_on = false;
-                traffic.halt = Some(TrafficHalt::Finished);
-            }
+fn plan_pattern(s: &mut Session) {
+    let plan = next_plan(s, s.player.live.traffic.turn);
+    let version = s.document.run_version();
+    let traffic = &mut s.player.live.traffic;
+    traffic.planned_for = version;
+    traffic.waited_s = 0.0;
+    traffic.halt = None;
+    match plan {
+        Plan::Send { turn, actions } => {
+            traffic.turn = turn + 1;
+            traffic.remaining = actions;
+            traffic.quiet_s = 0.0;
+        }
+        Plan::Wait if traffic.quiet_s < UNEXPLAINED_QUIET_S_MAX => {}
+        Plan::Wait => traffic.halt = Some(TrafficHalt::Blocked),
+        Plan::Finished => {
+            traffic.is_on = false;
+            traffic.halt = Some(TrafficHalt::Finished);
         }
     }
+}
 
-    /// They are ordinary actions, but get no undo step.
-    fn perform_due_actions(&mut self) {
-        let now_us = self.player.playback.now_us();
-        self.viewer().forget_future();
-        let remaining = &mut self.player.live.traffic.remaining;
-        let due_count = remaining.partition_point(|timed| timed.at_us <= now_us);
-        for timed in remaining.drain(..due_count) {
-            self.document.apply_generated_action(timed.action, now_us);
-        }
-        self.player.live.traffic.planned_for = self.run_version();
-        self.after_action();
-        self.viewer().on_cursor_moved();
-        self.viewer().stop_at_violation();
+/// They are ordinary actions, but get no undo step.
+fn perform_due_actions(s: &mut Session) {
+    let now_us = s.player.playback.now_us();
+    s.viewer().forget_future();
+    let remaining = &mut s.player.live.traffic.remaining;
+    let due_count = remaining.partition_point(|timed| timed.at_us <= now_us);
+    for timed in remaining.drain(..due_count) {
+        s.document.apply_generated_action(timed.action, now_us);
     }
+    s.player.live.traffic.planned_for = s.document.run_version();
+    s.after_action();
+    s.viewer().on_cursor_moved();
+    s.viewer().stop_at_violation();
 }

@@ -16,6 +16,7 @@ fn an_election_has_moments_for_its_timer_its_leader_and_the_first_reply() {
     );
     s.viewer().find_moments();
     let words: Vec<String> = s
+        .document
         .moments()
         .key_moments()
         .into_iter()
@@ -46,6 +47,7 @@ fn a_moment_is_found_by_its_number_or_label() {
         .expect("there is a crash");
     let crash = s.player.playback.view_us();
     let index = s
+        .document
         .moments()
         .key_moments()
         .iter()
@@ -96,7 +98,8 @@ fn a_new_leader_is_shown_at_the_vote_that_completes_its_majority() {
             .seek_named_moment("leads")
             .expect("a leader is elected");
         assert_eq!(
-            s.inspected_event()
+            s.view
+                .inspected_event(&s.document)
                 .map(|id| crate::session::descriptions::event_description(&s, id))
                 .as_deref(),
             Some(vote)
@@ -186,7 +189,7 @@ fn key_moments_include_the_subject_of_the_scenario() {
             .expect("a scenario");
         let mut s = Session::new(BUILT_IN, labs::parse(&builtin.json()).expect("a scenario"));
         s.viewer().find_moments();
-        let moments = s.moments().key_moments();
+        let moments = s.document.moments().key_moments();
         assert!(
             moments.iter().any(|moment| moment.words.contains(expected)),
             "{lab}/{scenario}: {moments:#?}"

@@ -123,7 +123,7 @@ fn selecting_an_explained_event_brings_its_arrows_into_view() {
             );
         }
         s.viewer().highlight_violation_step(explanation);
-        assert!(s.pinned_explanation().is_some());
+        assert!(s.view.pinned_explanation(&s.document).is_some());
         s.viewer().step(false);
         assert!(
             s.diagram_view(800.0, 300.0).evidence.is_empty(),

@@ -1,40 +1,37 @@
 //! Handles the commands that change the lanes, the detail, the search, the cut and the selection.
 
 use crate::session::{
-    CutTool, DrawCommand, SearchState, Session, ViewCommand, Viewer, can_draw, lane_point_of,
+    CutTool, Document, DrawCommand, SearchState, Session, View, ViewCommand, Viewer, can_draw,
+    lane_point_of,
 };
 use lightcone_diagram::{Axis, IdleGap};
 use lightcone_trace::NodeId;
 
-impl Session {
-    fn nearest_gap_us(&self) -> Option<u64> {
-        let (from, to) = self.view.viewport.window();
-        let now = self.cursor_units();
-        let known_us = self
-            .run()
-            .trace()
-            .last_us()
-            .max(self.player.playback.now_us());
-        let distance = |gap: &IdleGap| (f64::midpoint(gap.from, gap.to) - now).abs();
-        let gaps = self.index().gaps(from, to, known_us).into_iter();
-        let nearest = gaps.min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
-        Some(nearest.from_us)
-    }
+fn nearest_gap_us(s: &Session) -> Option<u64> {
+    let (from, to) = s.view.viewport.window();
+    let now = s.cursor_units();
+    let known_us = s.run().trace().last_us().max(s.player.playback.now_us());
+    let distance = |gap: &IdleGap| (f64::midpoint(gap.from, gap.to) - now).abs();
+    let gaps = s.index().gaps(from, to, known_us).into_iter();
+    let nearest = gaps.min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
+    Some(nearest.from_us)
+}
 
-    pub fn is_drawing(&self) -> bool {
-        self.view.drawing
-            && self.view.viewport.axis() == Axis::Time
-            && self.view.cut.is_none()
-            && can_draw(self.run())
+impl View {
+    pub fn is_drawing(&self, document: &Document) -> bool {
+        self.drawing
+            && self.viewport.axis() == Axis::Time
+            && self.cut.is_none()
+            && can_draw(document.run())
     }
 
     /// The command that deletes the event selected last.
-    pub fn delete_selected_command(&self) -> Option<DrawCommand> {
-        if !self.is_drawing() {
+    pub fn delete_selected_command(&self, document: &Document) -> Option<DrawCommand> {
+        if !self.is_drawing(document) {
             return None;
         }
-        let [first, second] = self.view.selection.selected();
-        lane_point_of(self.run(), second.or(first)?).map(DrawCommand::Delete)
+        let [first, second] = self.selection.selected();
+        lane_point_of(document.run(), second.or(first)?).map(DrawCommand::Delete)
     }
 }
 
@@ -54,7 +51,7 @@ impl Viewer<'_> {
             ViewCommand::Zoom { factor, centre } => self.zoom(factor, centre),
             ViewCommand::Pan(fraction) => self.view_mut().viewport.pan(fraction),
             ViewCommand::Fit => self.show_whole_run(),
-            ViewCommand::FollowCursor if self.has_timeline() => self.fit(),
+            ViewCommand::FollowCursor if self.view.has_timeline(&self.document) => self.fit(),
             ViewCommand::FollowCursor => {
                 let now = self.cursor_units();
                 self.view_mut().viewport.resume_following(now);
@@ -109,7 +106,7 @@ impl Viewer<'_> {
     pub(in crate::session) fn toggle_gap(&mut self, from_us: Option<u64>) {
         if self.view.viewport.axis() == Axis::Story
             && !self.shows_rows()
-            && let Some(from_us) = from_us.or_else(|| self.nearest_gap_us())
+            && let Some(from_us) = from_us.or_else(|| nearest_gap_us(self))
         {
             self.cursor().toggle_gap(from_us);
         }
@@ -190,7 +187,7 @@ impl Viewer<'_> {
     }
 
     pub(in crate::session) fn toggle_drawing(&mut self) {
-        self.view_mut().drawing = !self.is_drawing();
+        self.view_mut().drawing = !self.view.is_drawing(&self.document);
         if self.view.drawing {
             self.view_mut().cut = None;
             self.player_mut().playback.pause();

@@ -1,7 +1,7 @@
 //! Combines the settings, the selection and the framing into what the diagram draws.
 
 use super::forecast::{Forecast, has_content};
-use crate::session::{CutTool, Session, Viewer};
+use crate::session::{Document, CutTool, Session, View, Viewer};
 use lightcone_diagram::{self as diagram, DetailLevel, DiagramView, KeyEvent, LINK_LAYER, Mode};
 use lightcone_figures::{ViewId, ViewSource};
 use lightcone_trace::{NodeId, RecordId};
@@ -20,12 +20,6 @@ impl Session {
         source
     }
 
-    /// The first record after a position on the axis.
-    pub(crate) fn record_bound_at(&self, units: f64) -> RecordId {
-        self.index()
-            .first_record_after(self.view.viewport.axis(), self.run().trace(), units)
-    }
-
     /// Includes the records exactly on the left edge.
     pub fn visible_records(&self) -> Range<RecordId> {
         if let Some(rows) = self.rows() {
@@ -35,15 +29,16 @@ impl Session {
             return first.min(known)..end.min(known);
         }
         let (from, to) = self.view.viewport.window();
-        self.record_bound_at(from - 1.0)..self.record_bound_at(to)
+        self.view.record_bound_at(&self.document, from - 1.0)
+            ..self.view.record_bound_at(&self.document, to)
     }
 
     /// The diagram's settings for a canvas of this size.
     pub fn diagram_view(&self, width: f32, height: f32) -> DiagramView {
         let mut view = self.unframed_view(width, height);
-        self.apply_framing(&mut view);
-        if self.is_story_current() && self.document.comparison().is_none() {
-            self.add_steps(&mut view);
+        apply_framing(self, &mut view);
+        if self.view.is_story_current(&self.document) && self.document.comparison().is_none() {
+            add_steps(self, &mut view);
         }
         self.add_explanation_to_view(&mut view);
         if let Some(search) = &self.view.search {
@@ -92,70 +87,6 @@ impl Session {
         }
     }
 
-    /// Whether a program's view is empty both now and at the end. Looking ahead keeps the panes
-    /// still during playback.
-    pub(crate) fn is_view_unused(&self, view: &ViewId) -> bool {
-        let Some(panel) = self
-            .document
-            .program()
-            .and_then(|_| view.panel(self.document.panels()))
-        else {
-            return false;
-        };
-        let is_filled_later = |forecast: &Forecast| forecast.fills_view(panel.title());
-        !has_content(panel) && !self.view.forecast.as_ref().is_some_and(is_filled_later)
-    }
-
-    /// Adds the framing to a view.
-    fn apply_framing(&self, view: &mut DiagramView) {
-        view.left_out = self.idle_lanes().to_vec();
-        let Some(framing) = self.framing() else {
-            return;
-        };
-        view.scale.clone_from(&framing.scale);
-        view.mode = match self.view.timeline {
-            Some(_) => Mode::Timeline(Vec::new()),
-            None => Mode::Plain,
-        };
-        view.expanded = view.expanded_after_toggling(&framing.expanded);
-        view.order = self.lanes();
-    }
-
-    fn add_steps(&self, view: &mut DiagramView) {
-        view.excerpt.numbered = true;
-        if view.is_timeline() {
-            return self.add_steps_to_timeline(view);
-        }
-        view.excerpt.events = self.known_steps();
-    }
-
-    pub(crate) fn known_steps(&self) -> Vec<KeyEvent> {
-        self.drawn_steps()
-            .filter(|step| step.id < self.run().trace().len())
-            .collect()
-    }
-
-    /// The steps that the diagram numbers. There are none while the user draws, because the numbers
-    /// would be in the way.
-    pub(super) fn drawn_steps(&self) -> impl Iterator<Item = KeyEvent> {
-        let steps = if self.view.drawing {
-            &[]
-        } else {
-            self.view.story.steps()
-        };
-        steps.iter().map(|step| step.event.clone())
-    }
-
-    /// The processes that the diagram leaves out because they do nothing.
-    pub fn idle_lanes(&self) -> &[NodeId] {
-        match &self.document.comparison() {
-            Some(comparison) if self.view.detail.is_summary() && !self.view.drawing => {
-                &comparison.idle_lanes
-            }
-            _ => self.framing().map_or(&[], |framing| &framing.idle_lanes),
-        }
-    }
-
     /// All lanes in display order.
     pub fn lanes(&self) -> Vec<NodeId> {
         if let Some(rows) = self.rows() {
@@ -163,18 +94,12 @@ impl Session {
                 .index()
                 .lane_order(self.run().names().len(), &rows.view().order);
         }
-        match self.framing() {
+        match self.view.framing(&self.document) {
             Some(framing) if self.view.lane_settings.order().is_empty() => framing.order.clone(),
             _ => self
                 .index()
                 .lane_order(self.run().names().len(), self.view.lane_settings.order()),
         }
-    }
-
-    /// Whether a tool is in use that works on single events along a time axis.
-    pub(super) fn has_tool(&self) -> bool {
-        let shows_link_layer = !self.view.detail.hidden_kinds().contains(&LINK_LAYER);
-        shows_link_layer || self.view.cut.is_some() || self.view.search.is_some()
     }
 
     /// The level of detail of a figure that draws what the screen does.
@@ -183,7 +108,8 @@ impl Session {
             return DetailLevel::Automatic;
         }
         let is_guided = self.player.has_guide() || self.document.is_guide_acting();
-        let is_about_events = self.view.drawing || self.view.question.is_open() || self.has_tool();
+        let is_about_events =
+            self.view.drawing || self.view.question.is_open() || self.view.has_tool();
         if is_guided || is_about_events || self.view.detail.level() == DetailLevel::Summary {
             DetailLevel::Summary
         } else {
@@ -221,6 +147,84 @@ impl Session {
             }
         }
     }
+}
+
+impl View {
+    /// The first record after a position on the axis.
+    pub(crate) fn record_bound_at(&self, document: &Document, units: f64) -> RecordId {
+        document
+            .index()
+            .first_record_after(self.viewport.axis(), document.run().trace(), units)
+    }
+
+    /// Whether a program's view is empty both now and at the end. Looking ahead keeps the panes
+    /// still during playback.
+    pub(crate) fn is_view_unused(&self, document: &Document, view: &ViewId) -> bool {
+        let Some(panel) = document
+            .program()
+            .and_then(|_| view.panel(document.panels()))
+        else {
+            return false;
+        };
+        let is_filled_later = |forecast: &Forecast| forecast.fills_view(panel.title());
+        !has_content(panel) && !self.forecast.as_ref().is_some_and(is_filled_later)
+    }
+
+    pub(crate) fn known_steps(&self, document: &Document) -> Vec<KeyEvent> {
+        self.drawn_steps()
+            .filter(|step| step.id < document.run().trace().len())
+            .collect()
+    }
+
+    /// The steps that the diagram numbers. There are none while the user draws, because the numbers
+    /// would be in the way.
+    pub(super) fn drawn_steps(&self) -> impl Iterator<Item = KeyEvent> {
+        let steps = if self.drawing {
+            &[]
+        } else {
+            self.story.steps()
+        };
+        steps.iter().map(|step| step.event.clone())
+    }
+
+    /// The processes that the diagram leaves out because they do nothing.
+    pub fn idle_lanes<'a>(&'a self, document: &'a Document) -> &'a [NodeId] {
+        match document.comparison() {
+            Some(comparison) if self.detail.is_summary() && !self.drawing => &comparison.idle_lanes,
+            _ => self
+                .framing(document)
+                .map_or(&[], |framing| &framing.idle_lanes),
+        }
+    }
+
+    /// Whether a tool is in use that works on single events along a time axis.
+    pub(super) fn has_tool(&self) -> bool {
+        let shows_link_layer = !self.detail.hidden_kinds().contains(&LINK_LAYER);
+        shows_link_layer || self.cut.is_some() || self.search.is_some()
+    }
+}
+
+/// Adds the framing to a view.
+fn apply_framing(s: &Session, view: &mut DiagramView) {
+    view.left_out = s.view.idle_lanes(&s.document).to_vec();
+    let Some(framing) = s.view.framing(&s.document) else {
+        return;
+    };
+    view.scale.clone_from(&framing.scale);
+    view.mode = match s.view.timeline {
+        Some(_) => Mode::Timeline(Vec::new()),
+        None => Mode::Plain,
+    };
+    view.expanded = view.expanded_after_toggling(&framing.expanded);
+    view.order = s.lanes();
+}
+
+fn add_steps(s: &Session, view: &mut DiagramView) {
+    view.excerpt.numbered = true;
+    if view.is_timeline() {
+        return s.add_steps_to_timeline(view);
+    }
+    view.excerpt.events = s.view.known_steps(&s.document);
 }
 
 impl Viewer<'_> {

@@ -2,7 +2,7 @@
 
 use super::explanations::RecordKey;
 use super::viewport::window_covering;
-use crate::session::{Session, Viewer};
+use crate::session::{Document, Session, View, Viewer};
 use lightcone_diagram::{DiagramView, is_dense};
 use lightcone_program as program;
 use lightcone_spec::Program;
@@ -16,24 +16,6 @@ use std::rc::Rc;
 const HEIGHT_PX: f32 = 300.0;
 
 impl Session {
-    /// The last visible event before the cursor.
-    fn last_event(&self) -> Option<RecordId> {
-        let newest = self.frame().event?;
-        (0..=newest)
-            .rev()
-            .find(|&id| !self.view.detail.hides(self.run(), id))
-    }
-
-    /// The event whose details are shown.
-    pub fn inspected_event(&self) -> Option<RecordId> {
-        let len = self.run().trace().len();
-        self.view
-            .selection
-            .inspected()
-            .or_else(|| self.last_event())
-            .filter(|&id| id < len)
-    }
-
     /// The handler that the editor marks. At the end of a run without violations, it marks one
     /// only if the user inspects an event.
     pub fn debugged_handler(&self) -> Option<Rc<Handler>> {
@@ -56,7 +38,7 @@ impl Session {
     /// current step's.
     pub fn explained_event(&self) -> Option<RecordId> {
         let Some(index) = self.view.story.current_step(self.run()) else {
-            return self.inspected_event();
+            return self.view.inspected_event(&self.document);
         };
         let step = &self.view.story.steps()[index];
         let is_end_of_instant = self.run().trace().count_until(step.at_us) == self.run().position();
@@ -64,7 +46,7 @@ impl Session {
         let follows_steps = self.view.selection.inspected().is_none()
             && (is_at_step || self.player.playback.is_playing() || self.is_at_end());
         if !follows_steps {
-            return self.inspected_event();
+            return self.view.inspected_event(&self.document);
         }
 
         // Explain the step's first event until the cursor has passed the one that it names.
@@ -72,19 +54,6 @@ impl Session {
             Some(step.explained)
         } else {
             Some(step.event.id)
-        }
-    }
-
-    /// The answer or the step that the user has clicked on.
-    pub fn pinned_explanation(&self) -> Option<&Explanation> {
-        let cursor = self.record_key(self.run().position());
-        self.view.explanations.pinned(cursor, &self.view.selection)
-    }
-
-    fn record_key(&self, id: RecordId) -> RecordKey {
-        RecordKey {
-            ids: self.document.record_ids_cache_key(),
-            id,
         }
     }
 
@@ -108,26 +77,19 @@ impl Session {
         {
             return None;
         }
-        match self.pinned_explanation() {
+        match self.view.pinned_explanation(&self.document) {
             Some(pinned) if self.view.selection.selected() == [Some(id), None] => {
                 Some(pinned.clone())
             }
             _ => self
                 .view
                 .explanations
-                .explain(self.run(), self.record_key(id)),
-        }
-    }
-
-    fn highlighted_explanation(&self) -> Option<Explanation> {
-        match self.view.selection.selected() {
-            [Some(id), None] => self.explanation(id),
-            _ => self.pinned_explanation().cloned(),
+                .explain(self.run(), self.document.record_key(id)),
         }
     }
 
     pub(super) fn highlighted_arrows(&self) -> Vec<MessageId> {
-        let explanation = self.highlighted_explanation();
+        let explanation = highlighted_explanation(self);
         explanation
             .map(|explanation| explanation.arrows)
             .unwrap_or_default()
@@ -135,33 +97,74 @@ impl Session {
 
     pub(super) fn add_explanation_to_view(&self, view: &mut DiagramView) {
         view.evidence = self.highlighted_arrows();
-        if let Some(explanation) = self.pinned_explanation() {
+        if let Some(explanation) = self.view.pinned_explanation(&self.document) {
             // Light cones would fade what the event is waiting for.
             view.focus = self.view.selection.hover();
             view.ringed.push(explanation.event);
         }
     }
+}
 
-    /// The ranges of the axis that show the explained event with none, one, two… of its arrows.
-    fn ranges_of_newest_arrows(&self, explanation: &Explanation) -> Vec<(f64, f64)> {
-        let trace = self.run().trace();
-        let position = |id| self.view.viewport.position_of(self.run(), self.index(), id);
-        let event = position(explanation.event);
-        let record_limit = self.run().position().max(explanation.event + 1);
-        let tip_in_transit = self.cursor_units().max(event);
-        let mut from = event;
-        let mut to = event;
-        let mut ranges = vec![(from, to)];
-        for &arrow in explanation.arrows.iter().rev() {
-            let tail = position(trace.message(arrow).send);
-            let arrival = receive_or_drop_record(trace, arrow, record_limit);
-            let tip = arrival.map_or(tip_in_transit, position);
-            from = from.min(tail).min(tip);
-            to = to.max(tail).max(tip);
-            ranges.push((from, to));
-        }
-        ranges
+impl View {
+    /// The last visible event before the cursor.
+    fn last_event(&self, document: &Document) -> Option<RecordId> {
+        let newest = document.frame().event?;
+        (0..=newest)
+            .rev()
+            .find(|&id| !self.detail.hides(document.run(), id))
     }
+
+    /// The event whose details are shown.
+    pub fn inspected_event(&self, document: &Document) -> Option<RecordId> {
+        let len = document.run().trace().len();
+        self.selection
+            .inspected()
+            .or_else(|| self.last_event(document))
+            .filter(|&id| id < len)
+    }
+
+    /// The answer or the step that the user has clicked on.
+    pub fn pinned_explanation(&self, document: &Document) -> Option<&Explanation> {
+        let cursor = document.record_key(document.run().position());
+        self.explanations.pinned(cursor, &self.selection)
+    }
+}
+
+impl Document {
+    fn record_key(&self, id: RecordId) -> RecordKey {
+        RecordKey {
+            ids: self.record_ids_cache_key(),
+            id,
+        }
+    }
+}
+
+fn highlighted_explanation(s: &Session) -> Option<Explanation> {
+    match s.view.selection.selected() {
+        [Some(id), None] => s.explanation(id),
+        _ => s.view.pinned_explanation(&s.document).cloned(),
+    }
+}
+
+/// The ranges of the axis that show the explained event with none, one, two… of its arrows.
+fn ranges_of_newest_arrows(s: &Session, explanation: &Explanation) -> Vec<(f64, f64)> {
+    let trace = s.run().trace();
+    let position = |id| s.view.viewport.position_of(s.run(), s.index(), id);
+    let event = position(explanation.event);
+    let record_limit = s.run().position().max(explanation.event + 1);
+    let tip_in_transit = s.cursor_units().max(event);
+    let mut from = event;
+    let mut to = event;
+    let mut ranges = vec![(from, to)];
+    for &arrow in explanation.arrows.iter().rev() {
+        let tail = position(trace.message(arrow).send);
+        let arrival = receive_or_drop_record(trace, arrow, record_limit);
+        let tip = arrival.map_or(tip_in_transit, position);
+        from = from.min(tail).min(tip);
+        to = to.max(tail).max(tip);
+        ranges.push((from, to));
+    }
+    ranges
 }
 
 impl Viewer<'_> {
@@ -186,7 +189,7 @@ impl Viewer<'_> {
         // The cursor stays during drawing, which edits the run as a whole, during a question, which
         // is about the current moment, and in a talk, which would hide all later events.
         if let Some(id) = event
-            && !self.is_drawing()
+            && !self.view.is_drawing(&self.document)
             && !self.playback_rules().hides_future
             && !self.view.question.is_open()
         {
@@ -237,7 +240,7 @@ impl Viewer<'_> {
         self.player_mut().playback.pause();
         self.view_mut().selection.select(selected);
         self.view_mut().selection.set_hover(None);
-        let cursor = self.record_key(self.run().position());
+        let cursor = self.document.record_key(self.run().position());
         let view = self.view_mut();
         view.explanations.pin(cursor, &view.selection, explanation);
         self.reveal_explanation();
@@ -249,7 +252,7 @@ impl Viewer<'_> {
         if self.player.playback.is_playing() || self.shows_rows() {
             return;
         }
-        let Some(explanation) = self.highlighted_explanation() else {
+        let Some(explanation) = highlighted_explanation(self) else {
             return;
         };
 
@@ -262,7 +265,10 @@ impl Viewer<'_> {
 
         // Start with all arrows, and leave out the oldest until the diagram is not too dense.
         let before = self.view.viewport.window();
-        for range in self.ranges_of_newest_arrows(&explanation).into_iter().rev() {
+        for range in ranges_of_newest_arrows(self, &explanation)
+            .into_iter()
+            .rev()
+        {
             self.view_mut()
                 .viewport
                 .set_window(window_covering(before, range));

@@ -2,51 +2,19 @@
 
 use super::forecast::Forecast;
 use super::framing::{FramingKey, FramingState};
-use crate::session::{Session, Viewer};
+use crate::session::{Document, Session, View, Viewer};
 use lightcone_diagram::{Axis, AxisScale, DiagramIndex, DiagramView, Framing};
 use lightcone_engine::Run;
 
 impl Session {
-    fn framing_key(&self) -> FramingKey {
-        FramingKey {
-            scenario: self.document.scenario_cache_key(),
-            until_us: self.run().scenario().until_us,
-            trace_revision: self.run().trace().revision(),
-            record_count: (self.player.has_been_live() && self.view.forecast.is_none())
-                .then(|| self.run().trace().len()),
-            is_growing: self.is_growing(),
-            may_use_timeline: self.may_use_timeline(),
-            length_px: self.view.viewport.width_px(),
-            axis: self.view.viewport.axis(),
-            is_drawing: self.view.drawing,
-            shows_rows: self.shows_rows(),
-            is_comparing: self.document.comparison().is_some(),
-            detail: self.view.detail.clone(),
-            lanes: self.view.lane_settings.clone(),
-            expanded_gaps: self.index().expanded_gaps().collect(),
-        }
-    }
-
     pub(crate) fn needs_framing(&self) -> bool {
-        self.needs_story()
-            || !self.view.framing.is_for(self.framing_key())
+        needs_story(self)
+            || !self.view.framing.is_for(framing_key(self))
             || self
                 .view
                 .forecast
                 .as_ref()
                 .is_some_and(|forecast| forecast.is_behind(self.run()))
-    }
-
-    /// The framing, unless the run has changed since it was made.
-    pub(super) fn framing(&self) -> Option<&Framing> {
-        if self.document.comparison().is_none() {
-            self.view.framing.get(
-                self.document.scenario_cache_key(),
-                self.view.viewport.axis(),
-            )
-        } else {
-            None
-        }
     }
 
     /// The run to its end, unless it is too long to simulate in advance or a question hides its
@@ -71,56 +39,85 @@ impl Session {
         }
     }
 
-    /// `None` if the run is long, or is being compared.
-    fn frame_forecast(&self) -> Option<Framing> {
-        let forecast = self.view.forecast.as_ref()?;
-        if forecast.is_long() || self.document.comparison().is_some() {
-            return None;
-        }
-        let mut view = self.view_for_framing();
-        view.excerpt.events = self.drawn_steps().collect();
-        let story = self.view.story.episodes();
-        Some(Framing::with_story(
-            forecast.run(),
-            forecast.index(),
-            view,
-            story,
-        ))
-    }
-
     /// The spacing of the slider, if it is not linear in the time.
     pub(super) fn time_scale(&self) -> Option<&AxisScale> {
         let of_rows = self.rows().map(|rows| rows.scale());
         of_rows.or_else(|| self.view.viewport.scale())
     }
+}
+
+fn framing_key(s: &Session) -> FramingKey {
+    FramingKey {
+        scenario: s.document.scenario_cache_key(),
+        until_us: s.run().scenario().until_us,
+        trace_revision: s.run().trace().revision(),
+        record_count: (s.player.has_been_live() && s.view.forecast.is_none())
+            .then(|| s.run().trace().len()),
+        is_growing: s.player.is_growing(&s.document),
+        may_use_timeline: s.may_use_timeline(),
+        length_px: s.view.viewport.width_px(),
+        axis: s.view.viewport.axis(),
+        is_drawing: s.view.drawing,
+        shows_rows: s.shows_rows(),
+        is_comparing: s.document.comparison().is_some(),
+        detail: s.view.detail.clone(),
+        lanes: s.view.lane_settings.clone(),
+        expanded_gaps: s.index().expanded_gaps().collect(),
+    }
+}
+
+/// `None` if the run is long, or is being compared.
+fn frame_forecast(s: &Session) -> Option<Framing> {
+    let forecast = s.view.forecast.as_ref()?;
+    if forecast.is_long() || s.document.comparison().is_some() {
+        return None;
+    }
+    let mut view = s.view_for_framing();
+    view.excerpt.events = s.view.drawn_steps().collect();
+    let story = s.view.story.episodes();
+    Some(Framing::with_story(
+        forecast.run(),
+        forecast.index(),
+        view,
+        story,
+    ))
+}
+
+fn needs_story(s: &Session) -> bool {
+    if !s.view.story.is_for_clocks(s.view.detail.clock_labels()) {
+        return true;
+    }
+
+    if s.player.is_growing(&s.document) {
+        let news = s.document.latest_news();
+        return !s.view.is_story_current(&s.document)
+            || news.is_some_and(|id| s.view.story.lacks(id));
+    }
+    let is_busy =
+        s.player.playback.is_playing() || s.player.playback.long_seek_target_us().is_some();
+    s.view
+        .story
+        .is_outdated(s.run(), s.document.scenario_cache_key(), is_busy)
+}
+
+impl View {
+    /// The framing, unless the run has changed since it was made.
+    pub(super) fn framing(&self, document: &Document) -> Option<&Framing> {
+        if document.comparison().is_none() {
+            self.framing
+                .get(document.scenario_cache_key(), self.viewport.axis())
+        } else {
+            None
+        }
+    }
 
     /// The visible length of a fitted axis, in pixels.
-    pub fn axis_px(&self) -> Option<f64> {
-        self.framing().map(|framing| framing.axis_px)
+    pub fn axis_px(&self, document: &Document) -> Option<f64> {
+        self.framing(document).map(|framing| framing.axis_px)
     }
 
-    pub(super) fn is_story_current(&self) -> bool {
-        self.view.story.is_for(self.document.scenario_cache_key())
-    }
-
-    fn needs_story(&self) -> bool {
-        if !self
-            .view
-            .story
-            .is_for_clocks(self.view.detail.clock_labels())
-        {
-            return true;
-        }
-
-        if self.is_growing() {
-            let news = self.document.latest_news();
-            return !self.is_story_current() || news.is_some_and(|id| self.view.story.lacks(id));
-        }
-        let is_busy = self.player.playback.is_playing()
-            || self.player.playback.long_seek_target_us().is_some();
-        self.view
-            .story
-            .is_outdated(self.run(), self.document.scenario_cache_key(), is_busy)
+    pub(super) fn is_story_current(&self, document: &Document) -> bool {
+        self.story.is_for(document.scenario_cache_key())
     }
 }
 
@@ -150,9 +147,9 @@ impl Viewer<'_> {
             self.frame_users_run()
         } else {
             self.view_mut().timeline = None;
-            self.frame_forecast()
+            frame_forecast(self)
         };
-        self.view_mut().framing = FramingState::new(self.framing_key(), framing);
+        self.view_mut().framing = FramingState::new(framing_key(self), framing);
         self.player_mut().playback.forget_axis_position();
 
         // Adapt the window to the new framing.
@@ -180,13 +177,13 @@ impl Viewer<'_> {
 
     pub(super) fn update_forecast_and_story(&mut self) {
         self.update_forecast();
-        if self.needs_story() {
+        if needs_story(self) {
             self.update_story();
         }
     }
 
     fn update_story(&mut self) {
-        let is_growing = self.is_growing();
+        let is_growing = self.player.is_growing(&self.document);
         let (view, document) = self.view_and_document();
         let key = document.scenario_cache_key();
         let labels = view.detail.clock_labels();
@@ -200,7 +197,7 @@ impl Viewer<'_> {
     }
 
     fn update_forecast(&mut self) {
-        if self.is_growing() {
+        if self.player.is_growing(&self.document) {
             self.view_mut().forecast = None;
             return self.cursor().update_index();
         }

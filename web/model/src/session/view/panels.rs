@@ -20,33 +20,32 @@ impl Session {
         let mut panels = self.document.panels().iter();
         let current = panels.find(|panel| panel.title() == title)?;
         let earlier = is_empty(current)
-            .then(|| self.earlier_panel(title))
+            .then(|| earlier_panel(self, title))
             .flatten();
         Some(earlier.map_or((current, None), |earlier| {
             (&earlier.panel, Some(earlier.at_us))
         }))
     }
+}
 
-    fn earlier_panel(&self, title: &str) -> Option<&EarlierPanel> {
-        let steps = self.view.story.steps();
-        let is_told = steps.last()?.stop < self.run().position();
-        // A guide speaks of the current state, and a program's earlier views need its interpreter.
-        let is_example =
-            self.is_prepared() && !self.player.has_guide() && self.document.program().is_none();
-        if !is_example || !is_told || self.view.selection.selected()[0].is_some() {
-            return None;
-        }
-        let (run, _) = self.whole_run()?;
-        let kept = self
-            .view
-            .forecast
-            .as_ref()?
-            .last_filled_panels
-            .get_or_init(|| {
-                last_filled_panels(run, &Vec::from_iter(steps.iter().map(|step| step.stop)))
-            });
-        kept.iter().find(|earlier| earlier.panel.title() == title)
+fn earlier_panel<'a>(s: &'a Session, title: &str) -> Option<&'a EarlierPanel> {
+    let steps = s.view.story.steps();
+    let is_told = steps.last()?.stop < s.run().position();
+    // A guide speaks of the current state, and a program's earlier views need its interpreter.
+    let is_example = s.is_prepared() && !s.player.has_guide() && s.document.program().is_none();
+    if !is_example || !is_told || s.view.selection.selected()[0].is_some() {
+        return None;
     }
+    let (run, _) = s.whole_run()?;
+    let kept = s
+        .view
+        .forecast
+        .as_ref()?
+        .last_filled_panels
+        .get_or_init(|| {
+            last_filled_panels(run, &Vec::from_iter(steps.iter().map(|step| step.stop)))
+        });
+    kept.iter().find(|earlier| earlier.panel.title() == title)
 }
 
 /// Each view at the last of some records after which it is not empty.

@@ -1,6 +1,6 @@
 //! What the page says at the cursor. In a user's run, that is only what has happened so far.
 
-use crate::session::{ScenarioCacheKey, Session};
+use crate::session::{Document, ScenarioCacheKey, Session, View};
 use lightcone_diagram::StepHeading;
 use lightcone_engine::story::{Story, StoryBuilder, StoryStep, builder_for_clocks};
 use lightcone_spec::ClockLabels;
@@ -30,8 +30,9 @@ struct Present {
 impl Session {
     /// The scenario's title or, for a changed run, one that says what happens.
     pub fn title(&self) -> String {
-        let uses_story_title =
-            self.is_story_current() && !self.player.has_guide() && !self.document.is_guide_acting();
+        let uses_story_title = self.view.is_story_current(&self.document)
+            && !self.player.has_guide()
+            && !self.document.is_guide_acting();
         let title = if uses_story_title {
             &self.view.story.episodes().title
         } else {
@@ -65,12 +66,12 @@ impl Session {
                 .map_or(self.lab().spec().says, |builtin| builtin.watch)
                 .into();
         }
-        self.story_at_cursor().outcome.clone()
+        self.view.story_at_cursor(&self.document).outcome.clone()
     }
 
     /// Whether the subtitle changes as a long run plays.
     pub fn has_running_subtitle(&self) -> bool {
-        self.has_timeline() || (self.shows_rows() && !self.is_prepared())
+        self.view.has_timeline(&self.document) || (self.shows_rows() && !self.is_prepared())
     }
 
     /// The subtitle of the whole run, wherever the cursor is.
@@ -86,42 +87,6 @@ impl Session {
     pub(super) fn is_prepared(&self) -> bool {
         let is_example = self.view.story.is_builtin() && !self.player.has_been_live();
         is_example || self.player.has_guide()
-    }
-
-    /// It may lack all but its last steps.
-    fn story_at_cursor(&self) -> Arc<Story> {
-        let whole = self.view.story.episodes();
-        let position = self.run().position();
-        if position >= whole.log.record_count() || !self.is_story_current() {
-            return Arc::clone(whole);
-        }
-        let scenario = self.document.scenario_cache_key();
-        let last_news = self.index().last_in_foreground(position);
-        let mut cache = self.view.present.0.borrow_mut();
-        let labels = self.view.detail.clock_labels();
-        cache.take_if(|present| (present.scenario, present.labels) != (scenario, labels));
-        if let Some(present) = cache
-            .as_ref()
-            .filter(|present| present.last_news == last_news)
-        {
-            return Arc::clone(&present.story);
-        }
-
-        let mut builder = cache.take().map_or_else(
-            || builder_for_clocks(self.run(), labels),
-            |present| present.builder,
-        );
-        let begun = whole.steps.partition_point(|step| step.first < position);
-        let latest = &whole.steps[begun.saturating_sub(StoryBuilder::OPEN_STEPS + 1)..begun];
-        let story = Arc::new(builder.extend(self.run(), latest.to_vec(), position));
-        *cache = Some(Present {
-            scenario,
-            labels,
-            last_news,
-            builder,
-            story: Arc::clone(&story),
-        });
-        story
     }
 
     /// The number of steps that may be shown. Someone who has paused and gone back also gets those
@@ -147,29 +112,10 @@ impl Session {
         }
     }
 
-    /// The first record of a step, if it is automatic and the user has not seen its end.
-    fn start_if_unfinished(&self, index: usize) -> Option<RecordId> {
-        let step = self.view.story.automatic_step(index)?;
-        let last = step.clauses.last()?.record;
-        let is_current = (step.first + 1..=last).contains(&self.run().position());
-        let is_unfinished = is_current || last >= self.run().trace().len();
-        (is_unfinished && !self.is_prepared()).then_some(step.first)
-    }
-
-    /// The latest step at the cursor that tells of a record from `first` on. There can be several,
-    /// because a repetition begins as separate steps.
-    fn step_so_far(&self, first: RecordId) -> Option<StoryStep> {
-        let story = self.story_at_cursor();
-        let mut steps = story.steps.iter();
-        steps
-            .rfind(|step| step.clauses.iter().any(|clause| clause.record >= first))
-            .cloned()
-    }
-
     pub fn step_text(&self, index: usize) -> String {
-        match self.start_if_unfinished(index) {
+        match start_if_unfinished(self, index) {
             Some(first) if !self.view.story.has_own_text(index) => {
-                let step = self.step_so_far(first);
+                let step = self.view.step_so_far(&self.document, first);
                 let text = step.as_ref().map_or(UNTOLD, |step| &step.text);
                 self.run().scenario().replacements().apply(text)
             }
@@ -208,12 +154,69 @@ impl Session {
         if index >= self.revealed_step_count() {
             return self.view.story.heading_from(index, None);
         }
-        match self.start_if_unfinished(index) {
+        match start_if_unfinished(self, index) {
             Some(first) => self
                 .view
                 .story
-                .heading_from(index, self.step_so_far(first).as_ref()),
+                .heading_from(index, self.view.step_so_far(&self.document, first).as_ref()),
             None => self.view.story.heading(index),
         }
     }
+}
+
+impl View {
+    /// It may lack all but its last steps.
+    fn story_at_cursor(&self, document: &Document) -> Arc<Story> {
+        let whole = self.story.episodes();
+        let position = document.run().position();
+        if position >= whole.log.record_count() || !self.is_story_current(document) {
+            return Arc::clone(whole);
+        }
+        let scenario = document.scenario_cache_key();
+        let last_news = document.index().last_in_foreground(position);
+        let mut cache = self.present.0.borrow_mut();
+        let labels = self.detail.clock_labels();
+        cache.take_if(|present| (present.scenario, present.labels) != (scenario, labels));
+        if let Some(present) = cache
+            .as_ref()
+            .filter(|present| present.last_news == last_news)
+        {
+            return Arc::clone(&present.story);
+        }
+
+        let mut builder = cache.take().map_or_else(
+            || builder_for_clocks(document.run(), labels),
+            |present| present.builder,
+        );
+        let begun = whole.steps.partition_point(|step| step.first < position);
+        let latest = &whole.steps[begun.saturating_sub(StoryBuilder::OPEN_STEPS + 1)..begun];
+        let story = Arc::new(builder.extend(document.run(), latest.to_vec(), position));
+        *cache = Some(Present {
+            scenario,
+            labels,
+            last_news,
+            builder,
+            story: Arc::clone(&story),
+        });
+        story
+    }
+
+    /// The latest step at the cursor that tells of a record from `first` on. There can be several,
+    /// because a repetition begins as separate steps.
+    fn step_so_far(&self, document: &Document, first: RecordId) -> Option<StoryStep> {
+        let story = self.story_at_cursor(document);
+        let mut steps = story.steps.iter();
+        steps
+            .rfind(|step| step.clauses.iter().any(|clause| clause.record >= first))
+            .cloned()
+    }
+}
+
+/// The first record of a step, if it is automatic and the user has not seen its end.
+fn start_if_unfinished(s: &Session, index: usize) -> Option<RecordId> {
+    let step = s.view.story.automatic_step(index)?;
+    let last = step.clauses.last()?.record;
+    let is_current = (step.first + 1..=last).contains(&s.run().position());
+    let is_unfinished = is_current || last >= s.run().trace().len();
+    (is_unfinished && !s.is_prepared()).then_some(step.first)
 }

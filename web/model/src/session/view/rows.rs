@@ -3,7 +3,7 @@
 //! The direction is decided once, when a run opens or its script is typed. It does not depend on the
 //! window, so a link looks the same everywhere.
 
-use crate::session::{DetailSettings, LaneSettings, RunKey, Session, Viewer};
+use crate::session::{DetailSettings, Document, LaneSettings, RunKey, Session, View, Viewer};
 use lightcone_diagram::scene::{Point, Scene};
 use lightcone_diagram::{Axis, DetailLevel, DiagramView, Framing, Rows, RowsWindow, StepRow};
 use lightcone_trace::{MessageId, RecordId};
@@ -76,12 +76,6 @@ impl RowsState {
 }
 
 impl Session {
-    /// Whether the page has room for rows, and no tool needs a time axis.
-    pub fn offers_rows(&self) -> bool {
-        let has_other_tool = self.view.drawing || self.view.question.is_open() || self.has_tool();
-        self.view.rows.room.is_some() && !has_other_tool && self.document.comparison().is_none()
-    }
-
     pub fn shows_rows(&self) -> bool {
         let is_wanted = match self.view.detail.chosen_level() {
             Some(DetailLevel::Overview) => true,
@@ -91,21 +85,17 @@ impl Session {
             _ => false,
         };
         is_wanted
-            && self.offers_rows()
+            && self.view.offers_rows(&self.document)
             && self.view.viewport.axis() == Axis::Story
-            && !self.is_too_long_for_rows()
+            && !is_too_long_for_rows(self)
     }
 
     /// Whether the button "Whole run" has a purpose: the diagram scrolls, or is not what it would
     /// be without that button.
     pub fn has_other_direction(&self) -> bool {
-        let is_long = self.view.rows.is_long == Some(true) || self.has_timeline();
-        self.shows_rows() || (is_long && self.offers_rows())
-    }
-
-    fn is_too_long_for_rows(&self) -> bool {
-        matches!(&self.view.rows.fitted, Some((key, None))
-            if key.run == self.run_key() && key.detail == self.view.detail)
+        let is_long =
+            self.view.rows.is_long == Some(true) || self.view.has_timeline(&self.document);
+        self.shows_rows() || (is_long && self.view.offers_rows(&self.document))
     }
 
     /// The rows that were laid out last. After an action they are outdated until the next frame.
@@ -120,23 +110,9 @@ impl Session {
     /// a few steps, such as an election within a shared lane.
     pub fn step_number(&self, index: usize) -> Option<usize> {
         match self.rows() {
-            Some(rows) => Some(self.row_of_step(rows, index)? + 1),
+            Some(rows) => Some(self.view.row_of_step(rows, index)? + 1),
             None => Some(index + 1),
         }
-    }
-
-    fn row_of_step(&self, rows: &Rows, index: usize) -> Option<usize> {
-        let event = self.view.story.steps().get(index)?.event.id;
-        let steps = rows.steps();
-        steps.binary_search_by_key(&event, |step| step.event).ok()
-    }
-
-    /// The index of a row's step.
-    pub fn step_of_row(&self, row: &StepRow) -> Option<usize> {
-        let steps = self.view.story.steps();
-        steps
-            .binary_search_by_key(&row.event, |step| step.event.id)
-            .ok()
     }
 
     /// The position of the row that the cursor is in.
@@ -146,7 +122,7 @@ impl Session {
         let is_resting =
             |&index: &usize| self.view.story.steps()[index].at_us == self.player.playback.now_us();
         let step = self.view.story.current_step(self.run()).filter(is_resting);
-        let resting = step.and_then(|index| self.row_of_step(rows, index));
+        let resting = step.and_then(|index| self.view.row_of_step(rows, index));
         resting.or_else(|| rows.row_of(self.frame().event?))
     }
 
@@ -157,18 +133,6 @@ impl Session {
         } else {
             usize::MAX
         }
-    }
-
-    /// The rows of the script's line at the caret, or else the current one.
-    fn tinted_rows(&self, rows: &Rows) -> Vec<usize> {
-        let events = self.view.selection.command_events().iter();
-        let drawn = events.filter(|&&id| rows.scene().position_of(id).is_some());
-        let mut marked = Vec::from_iter(drawn.filter_map(|&id| rows.row_of(id)));
-        marked.dedup();
-        if marked.is_empty() {
-            marked.extend(self.current_row());
-        }
-        marked
     }
 
     /// What the page keeps in view, in the coordinates of the rows.
@@ -184,7 +148,7 @@ impl Session {
             return Some(y - EVENT_MARGIN_PX..y + EVENT_MARGIN_PX);
         }
 
-        let row = &rows.steps()[*self.tinted_rows(rows).first()?];
+        let row = &rows.steps()[*tinted_rows(self, rows).first()?];
         let cursor_y = rows
             .cursor_y(self.run().position(), 0.0)
             .clamp(row.top, row.bottom);
@@ -230,7 +194,7 @@ impl Session {
         window.hides_future = self.playback_rules().hides_future;
         // A finished run is left as its figure, for a screenshot.
         if !self.is_at_end() || !self.view.selection.command_events().is_empty() {
-            window.tinted = self.tinted_rows(rows);
+            window.tinted = tinted_rows(self, rows);
         }
         Some(rows.paint(&window))
     }
@@ -246,64 +210,104 @@ impl Session {
         state
             .fitted
             .as_ref()
-            .is_none_or(|(key, _)| *key != self.rows_key(width))
-            || *marks.unwrap_or(&Marks::default()) != self.marks()
+            .is_none_or(|(key, _)| *key != rows_key(self, width))
+            || *marks.unwrap_or(&Marks::default()) != current_marks(self)
+    }
+}
+
+impl View {
+    /// Whether the page has room for rows, and no tool needs a time axis.
+    pub fn offers_rows(&self, document: &Document) -> bool {
+        let has_other_tool = self.drawing || self.question.is_open() || self.has_tool();
+        self.rows.room.is_some() && !has_other_tool && document.comparison().is_none()
     }
 
-    fn rows_key(&self, width: f32) -> RowsKey {
-        RowsKey {
-            run: self.run_key(),
-            record_count: self.whole_run().map(|(run, _)| run.trace().len()),
-            width,
-            room: self.view.rows.room,
-            detail: self.view.detail.clone(),
-            lanes: self.view.lane_settings.clone(),
-        }
+    fn row_of_step(&self, rows: &Rows, index: usize) -> Option<usize> {
+        let event = self.story.steps().get(index)?.event.id;
+        let steps = rows.steps();
+        steps.binary_search_by_key(&event, |step| step.event).ok()
     }
 
-    fn marks(&self) -> Marks {
-        let mut ringed = self.view.selection.highlighted().to_vec();
-        ringed.extend(
-            self.pinned_explanation()
-                .map(|explanation| explanation.event),
-        );
-        Marks {
-            chosen: self.view.selection.selected(),
-            ringed,
-            evidence: self.highlighted_arrows(),
-        }
+    /// The index of a row's step.
+    pub fn step_of_row(&self, row: &StepRow) -> Option<usize> {
+        let steps = self.story.steps();
+        steps
+            .binary_search_by_key(&row.event, |step| step.event.id)
+            .ok()
     }
+}
 
-    /// The settings from which the rows are made, without the cursor and the selection.
-    fn view_for_rows(&self, width: f32) -> DiagramView {
-        DiagramView {
-            width,
-            axis: Axis::Story,
-            folded: true,
-            now_us: None,
-            seen_us: None,
-            cut: None,
-            ..self.view_for_framing()
-        }
-    }
+fn is_too_long_for_rows(s: &Session) -> bool {
+    matches!(&s.view.rows.fitted, Some((key, None))
+        if key.run == s.run_key() && key.detail == s.view.detail)
+}
 
-    fn with_marks(&self, rows: &Rows, marks: &Marks) -> Option<Rows> {
-        let (run, index) = self.whole_run()?;
-        let view = DiagramView {
-            chosen: marks.chosen,
-            ringed: marks.ringed.clone(),
-            evidence: marks.evidence.clone(),
-            // Light cones would fade what an explained event waits for, or contradicts.
-            focus: match marks.chosen {
-                [Some(id), None] if marks.ringed.is_empty() && !rows.view().lit.contains(&id) => {
-                    Some(id)
-                }
-                _ => None,
-            },
-            ..rows.view().clone()
-        };
-        rows.with_marks(run, index, &view)
+/// The rows of the script's line at the caret, or else the current one.
+fn tinted_rows(s: &Session, rows: &Rows) -> Vec<usize> {
+    let events = s.view.selection.command_events().iter();
+    let drawn = events.filter(|&&id| rows.scene().position_of(id).is_some());
+    let mut marked = Vec::from_iter(drawn.filter_map(|&id| rows.row_of(id)));
+    marked.dedup();
+    if marked.is_empty() {
+        marked.extend(s.current_row());
     }
+    marked
+}
+
+fn rows_key(s: &Session, width: f32) -> RowsKey {
+    RowsKey {
+        run: s.run_key(),
+        record_count: s.whole_run().map(|(run, _)| run.trace().len()),
+        width,
+        room: s.view.rows.room,
+        detail: s.view.detail.clone(),
+        lanes: s.view.lane_settings.clone(),
+    }
+}
+
+fn current_marks(s: &Session) -> Marks {
+    let mut ringed = s.view.selection.highlighted().to_vec();
+    ringed.extend(
+        s.view
+            .pinned_explanation(&s.document)
+            .map(|explanation| explanation.event),
+    );
+    Marks {
+        chosen: s.view.selection.selected(),
+        ringed,
+        evidence: s.highlighted_arrows(),
+    }
+}
+
+/// The settings from which the rows are made, without the cursor and the selection.
+fn view_for_rows(s: &Session, width: f32) -> DiagramView {
+    DiagramView {
+        width,
+        axis: Axis::Story,
+        folded: true,
+        now_us: None,
+        seen_us: None,
+        cut: None,
+        ..s.view_for_framing()
+    }
+}
+
+fn with_marks(s: &Session, rows: &Rows, marks: &Marks) -> Option<Rows> {
+    let (run, index) = s.whole_run()?;
+    let view = DiagramView {
+        chosen: marks.chosen,
+        ringed: marks.ringed.clone(),
+        evidence: marks.evidence.clone(),
+        // Light cones would fade what an explained event waits for, or contradicts.
+        focus: match marks.chosen {
+            [Some(id), None] if marks.ringed.is_empty() && !rows.view().lit.contains(&id) => {
+                Some(id)
+            }
+            _ => None,
+        },
+        ..rows.view().clone()
+    };
+    rows.with_marks(run, index, &view)
 }
 
 impl Viewer<'_> {
@@ -322,8 +326,8 @@ impl Viewer<'_> {
         } else {
             LAPTOP_WIDTH_PX
         };
-        let mut view = self.view_for_rows(width);
-        view.excerpt.events = self.drawn_steps().collect();
+        let mut view = view_for_rows(self, width);
+        view.excerpt.events = self.view.drawn_steps().collect();
         let story = self.view.story.episodes();
         let is_long = run.names().len() <= PROCESSES_MAX
             && !view.excerpt.events.is_empty()
@@ -333,7 +337,7 @@ impl Viewer<'_> {
 
     /// Lays out the rows again, as far as they are out of date.
     pub(crate) fn update_rows(&mut self, width: f32) {
-        let key = self.rows_key(width);
+        let key = rows_key(self, width);
         if self
             .view
             .rows
@@ -347,7 +351,7 @@ impl Viewer<'_> {
                 Rows::fit(
                     run,
                     index,
-                    self.view_for_rows(width),
+                    view_for_rows(self, width),
                     story,
                     wants_sentences,
                 )
@@ -357,9 +361,9 @@ impl Viewer<'_> {
 
         self.player_mut().playback.forget_axis_position();
         self.view_mut().rows.marked = None;
-        let marks = self.marks();
+        let marks = current_marks(self);
         if marks != Marks::default() {
-            let marked = self.rows().and_then(|rows| self.with_marks(rows, &marks));
+            let marked = self.rows().and_then(|rows| with_marks(self, rows, &marks));
             self.view_mut().rows.marked = marked.map(|rows| (marks, Rc::new(rows)));
         }
     }

@@ -134,7 +134,7 @@ impl Viewer<'_> {
         let end = self.end_units();
         let now = self.cursor_units();
         // Neither clocks nor a timeline are ever squeezed.
-        let scrolls = self.view.detail.has_clocks() || self.has_timeline();
+        let scrolls = self.view.detail.has_clocks() || self.view.has_timeline(&self.document);
         let (view, document) = self.view_and_document();
         view.viewport.fit(document.run(), end, now, scrolls);
     }
@@ -164,7 +164,7 @@ impl Viewer<'_> {
     }
 
     pub(in crate::session) fn keep_cursor_in_view(&mut self) {
-        let glides = self.is_growing() && self.view.timeline.is_some();
+        let glides = self.player.is_growing(&self.document) && self.view.timeline.is_some();
         if self.view.viewport.follows_cursor() && !glides {
             let now = self.cursor_units();
             let until_us = self.run().scenario().until_us as f64;

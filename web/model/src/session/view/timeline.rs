@@ -1,7 +1,9 @@
 //! Shows a user's run on a scrolling timeline if it is live, or too long to draw whole.
 
 use super::forecast::Forecast;
-use crate::session::{DetailSettings, LIVE_RECORDS_MAX, LaneSettings, Session, Viewer};
+use crate::session::{
+    DetailSettings, Document, LIVE_RECORDS_MAX, LaneSettings, Session, View, Viewer,
+};
 use lightcone_diagram::{Axis, DiagramView, Framing, LaneChoice, Mode, Timeline};
 use lightcone_trace::NodeId;
 
@@ -28,10 +30,6 @@ impl Session {
             && self.document.comparison().is_none()
     }
 
-    pub fn has_timeline(&self) -> bool {
-        self.view.timeline.is_some() && self.framing().is_some()
-    }
-
     /// Adds only the steps in view, so that a frame costs the same however long the run is.
     pub(super) fn add_steps_to_timeline(&self, view: &mut DiagramView) {
         let (first, end) =
@@ -44,6 +42,12 @@ impl Session {
             headings.push(self.heading_at_cursor(step));
         }
         view.mode = Mode::Timeline(headings);
+    }
+}
+
+impl View {
+    pub fn has_timeline(&self, document: &Document) -> bool {
+        self.timeline.is_some() && self.framing(document).is_some()
     }
 }
 
@@ -61,7 +65,7 @@ impl Viewer<'_> {
                 let forecast = self.view.forecast.as_ref()?;
                 let mut whole = view.clone();
                 if !forecast.is_long() {
-                    whole.excerpt.events = self.drawn_steps().collect();
+                    whole.excerpt.events = self.view.drawn_steps().collect();
                 }
                 match Framing::fit(
                     forecast.run(),

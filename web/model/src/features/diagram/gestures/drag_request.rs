@@ -182,7 +182,7 @@ pub fn drop_command(
 /// a cut.
 pub fn cursor_rings(s: &Session, scene: &Scene) -> Vec<(Point, f32)> {
     if s.player.playback.is_playing()
-        || s.is_drawing()
+        || s.view.is_drawing(&s.document)
         || s.view.cut.is_some()
         || scene.lanes.len() < 2
     {
