@@ -4,9 +4,9 @@
 //! - The [`Player`] moves through it: playback, live runs and the talk.
 //! - The [`View`] says how it is drawn: the viewport, the detail, the framing and the selection.
 //!
-//! A part's own methods need nothing of the others. A question that does is a method of
-//! [`Session`], and so is every edit. A handler that only views gets a [`Viewer`], which cannot
-//! change the document. Each of these methods is in the folder of the part that it is about.
+//! A part's own methods read at most the document besides it. A question that needs all three is a
+//! method of [`Session`], and so is every edit. A handler that only views gets a [`Viewer`], which
+//! cannot change the document. Each of these methods is in the folder of the part that it is about.
 
 mod command;
 pub mod descriptions;

@@ -120,3 +120,21 @@ fn the_pages_links_to_the_manual_name_existing_sections() {
         );
     }
 }
+
+#[test]
+fn one_table_names_every_hook_of_a_lab() {
+    let read = |path: &str| std::fs::read_to_string(root().join(path)).expect(path);
+    let source = read("core/sim/protocol/src/presentation.rs");
+    let hooks = Vec::from_iter(source.lines().filter_map(|line| {
+        let rest = line
+            .strip_prefix("    fn ")
+            .or(line.strip_prefix("    const "))?;
+        rest.split(['(', ':']).next()
+    }));
+    assert!((20..=25).contains(&hooks.len()), "{hooks:?}");
+    let manual = read("docs/adding-a-lab.md");
+    for hook in hooks {
+        let is_its_row = |line: &str| line.starts_with('|') && line.contains(&format!("`{hook}`"));
+        assert!(manual.lines().any(is_its_row), "{hook}");
+    }
+}

@@ -1,7 +1,7 @@
 //! Combines the settings, the selection and the framing into what the diagram draws.
 
 use super::forecast::{Forecast, has_content};
-use crate::session::{Document, CutTool, Session, View, Viewer};
+use crate::session::{CutTool, Document, Session, View, Viewer};
 use lightcone_diagram::{self as diagram, DetailLevel, DiagramView, KeyEvent, LINK_LAYER, Mode};
 use lightcone_figures::{ViewId, ViewSource};
 use lightcone_trace::{NodeId, RecordId};
