@@ -52,7 +52,7 @@ fn names_in_a_code_page_are_decoded() {
     for (encoding, names) in [
         (WINDOWS_1252, "Müller/José.py, Møller"),
         (encoding_rs::IBM866, "Иванова Мария/lock.py, Денис Кравчук"),
-        (encoding_rs::SHIFT_JIS, "田中太郎/課題.py"),
+        (encoding_rs::SHIFT_JIS, "田中さくら/レポートの課題.py"),
         (encoding_rs::GBK, "王小明/作业.py"),
         (encoding_rs::EUC_KR, "김민준/과제.py"),
     ] {
