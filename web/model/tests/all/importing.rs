@@ -130,13 +130,16 @@ fn simulating_the_first_accesses_on_the_bus_gives_the_same_counters() {
     let Some(Panel::Table { columns, rows, .. }) = panel else {
         panic!("the counters are a table")
     };
-    let simulated = rows.iter().map(|(_, cells)| {
-        let counts = cells
-            .iter()
-            .map(|cell| cell.text.parse::<u64>().expect("a counter is a number"));
-        columns.iter().zip(counts).collect::<Value>()
-    });
-    assert_eq!(simulated.collect::<Vec<_>>(), counters);
+    assert_eq!(columns.len(), counters.len());
+    for (cache, expected) in counters.iter().enumerate() {
+        let expected = expected.as_object().expect("a cache has named counters");
+        assert_eq!(rows.len(), expected.len());
+        for (name, count) in expected {
+            let heading = lightcone_coherence::Counters::heading(name);
+            let (_, cells) = rows.iter().find(|(row, _)| row == heading).expect(heading);
+            assert_eq!(cells[cache].text, count.to_string(), "{heading}");
+        }
+    }
 }
 
 #[test]

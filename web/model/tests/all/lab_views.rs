@@ -35,14 +35,7 @@ pub(crate) fn chart(tab: &Tab, words: &str) -> Chart {
 
 /// The edges of the state diagram, such as `EM`, with their labels and highlights.
 fn transitions(tab: &Tab) -> Vec<(String, String, Highlight)> {
-    // The view shortens the labels that scripts get.
-    let panel = tab
-        .session()
-        .run()
-        .panels()
-        .into_iter()
-        .find(|panel| matches!(panel, Panel::Graph { .. }));
-    let Some(Panel::Graph { nodes, edges, .. }) = panel else {
+    let Panel::Graph { nodes, edges, .. } = view(tab, "Transitions") else {
         panic!("the lab has a graph")
     };
     let letter = |node: u16| &nodes[usize::from(node)].label[..1];
@@ -68,11 +61,11 @@ fn latest_transitions(tab: &Tab) -> Vec<String> {
 }
 
 #[test]
-fn the_state_diagram_has_every_transition_and_highlights_the_latest() {
+fn the_state_diagram_has_every_change_of_state_and_highlights_the_latest() {
     let mut tab = open_at("mesi", "all-states", 45);
     assert_eq!(latest_transitions(&tab), ["EM C1: PrWr"]);
     pause_at_ms(&mut tab, 135);
-    assert_eq!(latest_transitions(&tab), ["MI C2: BusRdX / flush"]);
+    assert_eq!(latest_transitions(&tab), ["MI C2: BusRdX"]);
     let mut all: Vec<_> = transitions(&tab)
         .into_iter()
         .map(|(states, ..)| states)
@@ -80,9 +73,7 @@ fn the_state_diagram_has_every_transition_and_highlights_the_latest() {
     all.sort();
     assert_eq!(
         all,
-        [
-            "EE", "EI", "EM", "ES", "IE", "IM", "IS", "MI", "MM", "MS", "SI", "SM", "SS"
-        ]
+        ["EI", "EM", "ES", "IE", "IM", "IS", "MI", "MS", "SI", "SM"]
     );
 }
 
@@ -90,7 +81,7 @@ fn the_state_diagram_has_every_transition_and_highlights_the_latest() {
 fn the_msi_state_diagram_has_three_states() {
     let tab = open_at("mesi", "without-e", 30);
     assert!(matches!(view(&tab, "Transitions"), Panel::Graph { nodes, .. } if nodes.len() == 3));
-    assert_eq!(latest_transitions(&tab), ["IS C1: PrRd / BusRd"]);
+    assert_eq!(latest_transitions(&tab), ["IS C1: PrRd"]);
 }
 
 #[test]
