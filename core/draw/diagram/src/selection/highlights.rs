@@ -76,7 +76,6 @@ impl Highlights {
             events,
             numbered: true,
             eventual_violation: eventual_violation(run),
-            ..Highlights::default()
         }
     }
 
