@@ -7,6 +7,9 @@ use std::process::ExitCode;
 
 const EXAMPLE: &str = "examples/token-ring/src";
 const REGISTRY: &str = "core/labs/src/lib.rs";
+const LAB_COMMENT: &str = "/// This lab's entry in a list of labs.";
+/// The registry needs this of a built-in lab. The example is outside it, and has none.
+const SUMMARY: &str = "pub const SUMMARY: lightcone_spec::LabSummary = spec::SPEC.summary();\n";
 
 /// Runs the command.
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
@@ -130,6 +133,7 @@ fn renamed(text: &str, name: &str) -> String {
     let capitalised = |word: &str| word[..1].to_uppercase() + &word[1..];
     text.replace("lightcone_core::", "lightcone_")
         .replace("mod spec;\n", "mod spec;\n#[cfg(test)]\nmod tests;\n")
+        .replace(LAB_COMMENT, &format!("{SUMMARY}\n{LAB_COMMENT}"))
         .replace("token-ring", name)
         .replace(
             "TokenRing",
@@ -156,6 +160,7 @@ mod tests {
             "impl Protocol for MyLab2 {"
         ));
         assert!(has("core/labs/my-lab2/src/lib.rs", "mod tests;"));
+        assert!(has("core/labs/my-lab2/src/lib.rs", "pub const SUMMARY"));
         assert!(has("core/labs/my-lab2/src/spec.rs", "id: \"my-lab2\""));
         assert!(has(REGISTRY, "\"my-lab2\", my_lab2),\n];"));
         assert!(has(
