@@ -31,8 +31,8 @@ pub mod frame {
     #[doc(inline)]
     pub use lightcone_trace::frame::{
         Badge, BadgeStatus, Band, Cell, CellStyle, Chip, ChipRow, ChipStyle, Field, Frame,
-        GraphEdge, GraphNode, Highlight, MatrixCell, MatrixRow, Panel, Pin, PinStyle, RingKey,
-        RingMember, RingMove, RingPosition, SelectableRow, Status,
+        GraphEdge, GraphNode, Highlight, MatrixCell, MatrixRow, Panel, Pin, PinStyle, RingDetails,
+        RingKey, RingMember, RingMove, RingPosition, SelectableRow, Status,
     };
 }
 

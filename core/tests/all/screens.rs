@@ -264,9 +264,10 @@ fn each_view_of_a_lab_has_an_id_and_opens_from_its_key_and_its_released_title() 
 fn panes_and_tables_exist_from_the_first_record_to_the_last() {
     for &lab in LABS.iter() {
         let spec = lab.spec();
-        let titles = spec.screen.panes.into_iter().chain([spec.screen.table]);
-        let titles: Vec<&str> = titles
-            .filter(|title| !title.is_empty() && ViewId::from_title(lab, title, &[]).is_own(title))
+        let ids = spec.screen.panes.into_iter().chain([spec.screen.table]);
+        let titles: Vec<&str> = ids
+            .filter(|id| !id.is_empty() && ViewId::from_id(lab, id, &[]).is_own(id))
+            .map(|id| lab.script_profile().view_title(id))
             .collect();
         let mut run = run(builtin_scenario(spec.id, "intro"));
         let length = run.trace().len();

@@ -370,6 +370,7 @@ A \& B.
         );
         assert_eq!(
             csv(Panel::Graph {
+                machine: None,
                 title: title(),
                 says: caption(),
                 nodes: Vec::new(),

@@ -12,8 +12,8 @@ use crate::view_id::slug;
 use crate::view_id::{SYSTEM_FORMER_TITLE, ViewId};
 use lightcone_diagram::scene::Point;
 use lightcone_diagram::{DiagramIndex, PhraseLog, Words};
+use lightcone_engine::Run;
 use lightcone_engine::story::Story;
-use lightcone_engine::{Run, state_machine};
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use lightcone_trace::frame::{
@@ -170,7 +170,7 @@ impl<'a> ViewSource<'a> {
         let scenario = self.run.scenario();
         let panels = self.run.views();
         let screen = scenario.lab.spec().screen;
-        let panel = |title: &str| panels.iter().find(|panel| panel.title() == title);
+        let panel = |id: &str| ViewId::from_id(scenario.lab, id, &panels).panel(&panels);
         let lesson = scenario
             .builtin()
             .filter(|builtin| !builtin.is_introduction())
@@ -178,7 +178,7 @@ impl<'a> ViewSource<'a> {
 
         let panes = screen
             .panes
-            .map(|title| ViewId::from_title(scenario.lab, title, &panels));
+            .map(|id| ViewId::from_id(scenario.lab, id, &panels));
         let mut first_pane = panes[0].panel(&panels);
         if first_pane.is_none() && !panes.contains(&ViewId::ClockTable) {
             first_pane = panels.first();
@@ -198,7 +198,7 @@ impl<'a> ViewSource<'a> {
 
         lesson
             .iter()
-            .find_map(|title| panel(title))
+            .find_map(|id| panel(id))
             .or(main)
             .map_or(ViewId::ClockTable, |panel| {
                 ViewId::own(scenario.lab, panel.title())
@@ -281,10 +281,15 @@ impl View {
             Panel::Matrix { rows, .. } if rows.is_empty() => {
                 Content::Empty(std::mem::take(&mut description))
             }
-            Panel::Graph { nodes, edges, .. } => {
+            Panel::Graph {
+                nodes,
+                edges,
+                machine,
+                ..
+            } => {
                 // A graph's description is about the current moment.
                 conclusion = std::mem::take(&mut description);
-                Content::Graph(nodes, edges, state_machine(run))
+                Content::Graph(nodes, edges, machine.map(|machine| *machine))
             }
             Panel::Matrix { columns, rows, .. } => {
                 let processes = run.display_names().iter().zip(&frame.processes);
@@ -294,13 +299,12 @@ impl View {
                 Content::Matrix(Matrix::new(&columns, &rows, &Vec::from_iter(crashed)))
             }
             Panel::Ring {
-                title,
+                details,
                 members,
                 keys,
                 moves,
                 ..
             } => {
-                let details = run.ring_details(&title);
                 conclusion.clone_from(&details.conclusion);
                 Content::Ring(Ring {
                     members,

@@ -1,4 +1,4 @@
-//! Identifies a view. Labs and guides name views by title, which [`ViewId::from_title`] converts.
+//! Identifies a view. Labs name views by id. Guides are a user's text, and name them by title.
 
 mod migrations;
 
@@ -45,7 +45,7 @@ impl ViewId {
         })
     }
 
-    /// The view that a lab or a guide means by a title. The lab's own `panels` come first. They
+    /// The view that a guide means by a title. The lab's own `panels` come first. They
     /// come and go during a run, so an unknown title is taken for one of them too.
     pub fn from_title(lab: &dyn Lab, title: &str, panels: &[Panel]) -> ViewId {
         let own = ViewId::own(lab, title);
@@ -53,6 +53,17 @@ impl ViewId {
             return own;
         }
         ViewId::common_titled(title).unwrap_or(own)
+    }
+
+    /// The view that a lab means by an id. One that the lab does not list has its title as its id.
+    pub fn from_id(lab: &dyn Lab, id: &str, panels: &[Panel]) -> ViewId {
+        let common = || {
+            ViewId::COMMON
+                .into_iter()
+                .find(|view| view.id() == Some(id))
+        };
+        let known = ViewId::listed(lab, id).or_else(common);
+        known.unwrap_or_else(|| ViewId::from_title(lab, id, panels))
     }
 
     fn common_titled(title: &str) -> Option<ViewId> {
@@ -124,14 +135,18 @@ impl ViewId {
         }
     }
 
-    /// Whether it is the lab's own view with this title.
-    pub fn is_own(&self, title: &str) -> bool {
-        matches!(self, ViewId::Own(own) if own.title == title)
+    /// Whether it is the lab's own view with this id.
+    pub fn is_own(&self, id: &str) -> bool {
+        matches!(self, ViewId::Own(own) if own.id.unwrap_or(&own.title) == id)
     }
 
     /// Its data, if it is among a lab's own views.
     pub fn panel<'a>(&self, panels: &'a [Panel]) -> Option<&'a Panel> {
-        panels.iter().find(|panel| self.is_own(panel.title()))
+        panels.iter().find(|panel| self.identifies(panel))
+    }
+
+    pub fn identifies(&self, panel: &Panel) -> bool {
+        matches!(self, ViewId::Own(own) if own.title == panel.title())
     }
 }
 

@@ -33,8 +33,8 @@ pub(crate) static SCENARIOS: &[BuiltinScenario] = builtin_scenarios![
 
 pub(crate) const SCREEN: ScreenHints = ScreenHints {
     tagline: "A write waits for the writes it depends on.",
-    panes: ["System", "Stores"],
-    table: "Stores",
+    panes: ["system", "stores"],
+    table: "stores",
     request_heading: "Send a request",
     topics: &[
         Topic {

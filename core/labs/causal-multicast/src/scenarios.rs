@@ -33,8 +33,8 @@ pub(crate) static SCENARIOS: &[BuiltinScenario] = builtin_scenarios![
 
 pub(crate) const SCREEN: ScreenHints = ScreenHints {
     tagline: "A reply never comes before its question.",
-    panes: ["Deliveries", "Held back"],
-    table: "Deliveries",
+    panes: ["deliveries", "held-back"],
+    table: "deliveries",
     request_heading: "Send a request",
     topics: &[
         Topic {

@@ -23,7 +23,7 @@ use lightcone_protocol::{
 use lightcone_spec::Value;
 use lightcone_trace::cards::Cards;
 use lightcone_trace::explanation::{Explanation, Question};
-use lightcone_trace::frame::{Field, Panel, StateMachine};
+use lightcone_trace::frame::{Field, Panel};
 use lightcone_trace::{NodeId, RecordKind};
 use meter::percent;
 use panels::cache_state_of;
@@ -123,13 +123,6 @@ impl Presentation for Mesi {
 
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         panels::views(prefix, processes)
-    }
-
-    fn state_machine(
-        prefix: &TracePrefix<'_, Self>,
-        processes: &[ProcessView<'_, Self>],
-    ) -> Option<StateMachine> {
-        Some(panels::state_machine::state_machine(prefix, processes))
     }
 
     fn checks(ctx: &Ctx) -> Vec<RuleCheck<Self>> {

@@ -57,8 +57,8 @@ pub(crate) static SCENARIOS: &[BuiltinScenario] = builtin_scenarios![
 
 pub(crate) const SCREEN: ScreenHints = ScreenHints {
     tagline: "Caches on a bus keep one line coherent.",
-    panes: ["Transitions", "Accesses"],
-    table: "Accesses",
+    panes: ["transitions", "accesses"],
+    table: "accesses",
     request_heading: "Access the line",
     topics: &[
         Topic {

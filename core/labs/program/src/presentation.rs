@@ -24,7 +24,7 @@ use lightcone_protocol::{
 };
 use lightcone_spec::Value;
 use lightcone_trace::cards::Cards;
-use lightcone_trace::frame::{Field, Panel, RingDetails};
+use lightcone_trace::frame::{Field, Panel};
 use lightcone_trace::{NodeId, RecordKind};
 use std::rc::Rc;
 
@@ -201,14 +201,6 @@ impl Presentation for Python {
             .into_iter()
             .chain(panels::views(prefix, processes))
             .collect()
-    }
-
-    fn ring_details(
-        prefix: &TracePrefix<'_, Self>,
-        processes: &[ProcessView<'_, Self>],
-        title: &str,
-    ) -> RingDetails {
-        views::ring_details(prefix, processes, title).unwrap_or_default()
     }
 
     fn traffic_pattern(

@@ -25,7 +25,7 @@ use lightcone_protocol::{
 use lightcone_spec::Value;
 use lightcone_trace::cards::Cards;
 use lightcone_trace::explanation::{Explanation, Question};
-use lightcone_trace::frame::{Field, Panel, RingDetails};
+use lightcone_trace::frame::{Field, Panel};
 use lightcone_trace::{NodeId, RecordKind};
 
 /// Highest message number in a random acknowledgement.
@@ -149,14 +149,6 @@ impl Presentation for Queue {
 
     fn cards(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Option<Cards> {
         Some(cards::cards(prefix.ctx, processes))
-    }
-
-    fn ring_details(
-        prefix: &TracePrefix<'_, Self>,
-        processes: &[ProcessView<'_, Self>],
-        _title: &str,
-    ) -> RingDetails {
-        panels::ring::details(prefix.ctx, processes)
     }
 
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {

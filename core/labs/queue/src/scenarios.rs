@@ -59,8 +59,8 @@ pub(crate) static SCENARIOS: &[BuiltinScenario] = builtin_scenarios![
 
 pub(crate) const SCREEN: ScreenHints = ScreenHints {
     tagline: "Every message is delivered at least once.",
-    panes: ["System", "Deliveries"],
-    table: "Deliveries",
+    panes: ["system", "deliveries"],
+    table: "deliveries",
     request_heading: "Send a request",
     topics: &[
         Topic {

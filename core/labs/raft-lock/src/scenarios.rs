@@ -101,8 +101,8 @@ pub(crate) static SCENARIOS: &[BuiltinScenario] = builtin_scenarios![
 
 pub(crate) const SCREEN: ScreenHints = ScreenHints {
     tagline: "Servers elect a leader and agree on a log.",
-    panes: ["System", "Votes and logs"],
-    table: "Votes and logs",
+    panes: ["system", "votes-and-logs"],
+    table: "votes-and-logs",
     request_heading: "Send a request",
     topics: &[
         Topic {

@@ -44,8 +44,8 @@ pub(crate) static SCENARIOS: &[BuiltinScenario] = builtin_scenarios![
 
 pub(crate) const SCREEN: ScreenHints = ScreenHints {
     tagline: "Everyone delivers in the same order.",
-    panes: ["Deliveries", "Hold-back queues"],
-    table: "Deliveries",
+    panes: ["deliveries", "hold-back-queues"],
+    table: "deliveries",
     request_heading: "Send a request",
     topics: &[
         Topic {

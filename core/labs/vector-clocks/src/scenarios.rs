@@ -25,7 +25,7 @@ pub(crate) static SCENARIOS: &[BuiltinScenario] = builtin_scenarios![
 
 pub(crate) const SCREEN: ScreenHints = ScreenHints {
     tagline: "Which event happened before which?",
-    panes: ["Relation", "Clock table"],
+    panes: ["relation", "clock-table"],
     table: "",
     request_heading: "Add an event",
     topics: &[

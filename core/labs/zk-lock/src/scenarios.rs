@@ -66,8 +66,8 @@ pub(crate) static SCENARIOS: &[BuiltinScenario] = builtin_scenarios![
 
 pub(crate) const SCREEN: ScreenHints = ScreenHints {
     tagline: "If the holder crashes, the next gets the lock.",
-    panes: ["Queue", "File access log"],
-    table: "File access log",
+    panes: ["queue", "file-access-log"],
+    table: "file-access-log",
     request_heading: "Send a request",
     topics: &[
         Topic {

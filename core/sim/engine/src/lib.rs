@@ -29,7 +29,7 @@ pub use network::{Network, SendResult};
 pub use run::{
     HintSource, MessageInTransit, NOT_SETTLED, Obstacle, PlayedOut, RulesVerdict, Run,
     ScenarioBuilder, UncheckedReason, ViolationReport, WaitReason, eventual_violation,
-    is_ignored_request, play_in_batches, raised_error, run, state_machine, traffic_pattern,
-    unchecked_reasons, with_snapshot_interval,
+    is_ignored_request, play_in_batches, raised_error, run, traffic_pattern, unchecked_reasons,
+    with_snapshot_interval,
 };
 pub use sim::RECORDS_MAX;

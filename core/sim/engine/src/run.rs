@@ -24,7 +24,7 @@ mod traffic;
 mod unchecked;
 
 pub use builder::ScenarioBuilder;
-pub use frame::{raised_error, state_machine};
+pub use frame::raised_error;
 pub use hints::HintSource;
 pub use in_transit::{MessageInTransit, Obstacle};
 pub use play_out::{PlayedOut, WaitReason};

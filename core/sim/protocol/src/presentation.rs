@@ -10,7 +10,7 @@ use lightcone_base::json::JsonObject;
 use lightcone_spec::Value;
 use lightcone_trace::cards::Cards;
 use lightcone_trace::explanation::{Explanation, Question};
-use lightcone_trace::frame::{Band, Field, Panel, RingDetails, StateMachine};
+use lightcone_trace::frame::{Band, Field, Panel};
 use lightcone_trace::{NodeId, RecordKind};
 
 /// Computes a process's band, if it has one. Called after every record of a running process, so it
@@ -122,24 +122,6 @@ pub trait Presentation: Protocol {
     /// events.
     fn views(prefix: &TracePrefix<'_, Self>, processes: &[ProcessView<'_, Self>]) -> Vec<Panel> {
         Self::panels(prefix.ctx, processes)
-    }
-
-    /// Completes the ring among the [`Presentation::views`] that has this title.
-    fn ring_details(
-        _prefix: &TracePrefix<'_, Self>,
-        _processes: &[ProcessView<'_, Self>],
-        _title: &str,
-    ) -> RingDetails {
-        RingDetails::default()
-    }
-
-    /// The full form of the lab's only graph among its [`Presentation::views`].
-    #[doc(hidden)]
-    fn state_machine(
-        _prefix: &TracePrefix<'_, Self>,
-        _processes: &[ProcessView<'_, Self>],
-    ) -> Option<StateMachine> {
-        None
     }
 
     // The diagram and its steps

@@ -46,10 +46,10 @@ pub struct ScriptProfile {
     /// Whether a clicked request waits for the previous one, because courses give them as a
     /// sequence.
     pub has_sequential_requests: bool,
-    /// The id and the title of each view that the lab names. Stored layouts and `--view` use the
-    /// id, so it stays when the title is reworded.
+    /// The id and the title of each view. The lab, stored layouts and `--view` use the id, so it stays
+    /// when the title is reworded. A view that is not listed has its title as its id.
     pub view_ids: &'static [(&'static str, &'static str)],
-    /// The title of a view that sums up others, with their titles. They share a menu entry.
+    /// The id of a view that sums up others, with their ids. They share a menu entry.
     pub combined_view: Option<(&'static str, &'static [&'static str])>,
     /// Scripts with `vary` and `measure` lines, each with a `title` line.
     pub experiments: &'static [&'static str],
@@ -101,6 +101,12 @@ impl ScriptProfile {
     pub fn operation(&self, name: &'static str) -> OperationHints {
         let listed = self.operations.iter().find(|hints| hints.name == name);
         listed.copied().unwrap_or(OperationHints::new(name))
+    }
+
+    /// The title of the [`Panel`](lightcone_trace::frame::Panel) of the view with this id.
+    pub fn view_title<'a>(&self, id: &'a str) -> &'a str {
+        let listed = self.view_ids.iter().find(|(known, _)| *known == id);
+        listed.map_or(id, |(_, title)| title)
     }
 
     /// The names of the operations that menus offer.

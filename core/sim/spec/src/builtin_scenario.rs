@@ -21,7 +21,7 @@ pub struct BuiltinScenario {
     pub(crate) title: Option<&'static str>,
     pub(crate) steps: Option<&'static str>,
     pub(crate) is_lesson: bool,
-    /// Titles of the views that it opens with. If empty, the lab's.
+    /// Ids of the views that it opens with. If empty, the lab's.
     pub lesson: &'static [&'static str],
 }
 

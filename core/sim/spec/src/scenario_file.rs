@@ -20,7 +20,7 @@ use crate::BuiltinScenario;
 /// | `based_on` | Instead of `scenario`: the id of another built-in scenario, whose `scenario` is reused. |
 /// | `title` | Optional. Replaces the scenario's title. |
 /// | `broken` | Optional. Switches to set in the scenario's `setup.broken`. |
-/// | `panels` | Optional. Titles of the views that it opens with. A lesson names the left pane's first. |
+/// | `panels` | Optional. Ids of the views that it opens with. A lesson names the left pane's first. |
 /// | `steps` | Optional. They are outside `scenario` because they would lengthen every link. |
 ///
 /// Strings outside `scenario` and `steps` cannot contain escapes, so write quotation marks as “ and

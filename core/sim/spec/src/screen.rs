@@ -13,10 +13,11 @@ pub struct Topic {
 pub struct ScreenHints {
     /// A short sentence for the lab's card on the start screen.
     pub tagline: &'static str,
-    /// The titles of the views in the narrow left pane and the wide right one. Besides the lab's
-    /// own panels, these can be the page's "System", "Relation" and "Clock table".
+    /// The ids of the views in the narrow left pane and the wide right one. Besides the lab's
+    /// own panels, these can be the page's "system", "relation" and "clock-table". A view without
+    /// a listed id is named by its title.
     pub panes: [&'static str; 2],
-    /// The title of the panel that assignments ask for. Reports include it.
+    /// The id of the view that assignments ask for. Reports include it.
     pub table: &'static str,
     /// The heading above the list of requests.
     pub request_heading: &'static str,

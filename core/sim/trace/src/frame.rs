@@ -176,6 +176,9 @@ pub enum Panel {
         says: String,
         nodes: Vec<GraphNode>,
         edges: Vec<GraphEdge>,
+        /// If the graph is a state machine, its full form. That is drawn where there is room.
+        #[serde(skip)]
+        machine: Option<Box<StateMachine>>,
     },
     /// Rows of aligned cells with markers between columns, such as replicated logs.
     Matrix {
@@ -191,6 +194,8 @@ pub enum Panel {
         members: Vec<RingMember>,
         keys: Vec<RingKey>,
         moves: Vec<RingMove>,
+        #[serde(skip)]
+        details: RingDetails,
     },
     /// Caches with their lines, the bus between them, and memory.
     Caches {

@@ -251,7 +251,8 @@ impl Report<'_> {
 
     /// The table that the lab's assignments ask for, at the end of the run.
     fn lab_table(&self) -> Option<TextTable> {
-        let title = self.run.scenario().lab.spec().screen.table;
+        let lab = self.run.scenario().lab;
+        let title = lab.script_profile().view_title(lab.spec().screen.table);
         if title.is_empty() {
             return None;
         }

@@ -6,7 +6,7 @@ use crate::figures::views::{assert_legible, draw, play, texts, words};
 use lightcone_coherence::CoherenceProtocol;
 use lightcone_diagram::scene::{Point, Shape};
 use lightcone_engine::{Run, run};
-use lightcone_trace::frame::{Highlight, MachineTransition, state_tone};
+use lightcone_trace::frame::{Highlight, MachineTransition, Panel, state_tone};
 use std::collections::BTreeSet;
 
 const PAGE: Point = (760.0, 3_200.0);
@@ -25,7 +25,11 @@ fn exercise(protocol: CoherenceProtocol, supplier: &str) -> Run {
 }
 
 fn edges(run: &Run, keep: impl Fn(&MachineTransition) -> bool) -> Vec<String> {
-    let machine = lightcone_engine::state_machine(run).unwrap();
+    let machine = run.views().into_iter().find_map(|panel| match panel {
+        Panel::Graph { machine, .. } => machine,
+        _ => None,
+    });
+    let machine = machine.unwrap();
     let kept = machine.transitions.iter().filter(|edge| keep(edge));
     let mut edges = Vec::from_iter(kept.map(|edge| {
         let [from, to] = [edge.from, edge.to].map(|state| machine.states[state].letter);

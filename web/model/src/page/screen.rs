@@ -139,8 +139,8 @@ pub fn all_views(s: &Session) -> impl Iterator<Item = ViewId> {
 
 /// The view that sums up this one and another, as "Votes and logs" does for "Logs".
 pub fn combined_view(s: &Session, view: &ViewId) -> Option<ViewId> {
-    let (title, parts) = s.lab().script_profile().combined_view?;
-    let combined = ViewId::own(s.lab(), title);
+    let (id, parts) = s.lab().script_profile().combined_view?;
+    let combined = s.document.view_with_id(id);
     let is_part = parts.iter().any(|part| view.is_own(part));
     (is_part && has_view(s, &combined)).then_some(combined)
 }
@@ -152,8 +152,8 @@ pub fn is_variables(view: &ViewId) -> bool {
 
 /// The views that the lab asks for.
 pub(crate) fn lab_panes(s: &Session) -> [ViewId; 2] {
-    let titles = s.lab().spec().screen.panes;
-    titles.map(|title| s.document.view_titled(title))
+    let ids = s.lab().spec().screen.panes;
+    ids.map(|id| s.document.view_with_id(id))
 }
 
 pub(crate) fn links_to_view(s: &Session, step: &GuideStep, view: &ViewId) -> bool {
@@ -250,7 +250,7 @@ impl ScreenState {
 
         let candidates = [
             self.guide_views.clone(),
-            titled(lesson),
+            Vec::from_iter(lesson.iter().map(|id| s.document.view_with_id(id))),
             titled(mentioned.as_slice()),
         ];
         for mut views in candidates {

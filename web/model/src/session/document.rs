@@ -213,7 +213,12 @@ impl Document {
         self.panels.get_or_init(|| self.run.views())
     }
 
-    /// The view that the lab or a guide means by a title.
+    /// The view that the lab means by an id.
+    pub fn view_with_id(&self, id: &str) -> ViewId {
+        ViewId::from_id(self.lab(), id, self.panels())
+    }
+
+    /// The view that a guide means by a title.
     pub fn view_titled(&self, title: &str) -> ViewId {
         ViewId::from_title(self.lab(), title, self.panels())
     }

@@ -135,7 +135,7 @@ fn the_start_screen_leads_back_to_a_comparison_whose_runs_both_get_new_actions()
     tab.go_to_end();
     let session = tab.session();
     let caches = TableComparison::new(
-        "Caches",
+        &tab.session().document.view_with_id("caches"),
         [
             session.document.panels(),
             &session.document.comparison().unwrap().run.views(),
@@ -183,7 +183,10 @@ fn compare_with_setting(tab: &mut Tab, name: &'static str, json: &str) {
 fn assert_first_cache(tab: &Tab, line: &str) {
     let s = tab.session();
     let compared = s.document.comparison().unwrap().run.views();
-    let caches = TableComparison::new("Caches", [s.document.panels(), &compared]);
+    let caches = TableComparison::new(
+        &s.document.view_with_id("caches"),
+        [s.document.panels(), &compared],
+    );
     assert_eq!(caches.cell_texts(0, 0), [line; 2]);
 }
 

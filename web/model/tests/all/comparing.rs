@@ -47,7 +47,10 @@ fn both_tables_follow_a_live_run() {
 
     let s = tab.session();
     let compared = s.document.comparison().unwrap().run.views();
-    let tables = TableComparison::new("Accesses", [s.document.panels(), &compared]);
+    let tables = TableComparison::new(
+        &s.document.view_with_id("accesses"),
+        [s.document.panels(), &compared],
+    );
     let last = tables.rows.len() - 1;
     assert_eq!(tables.rows[last].0, "C3 writes x (2)");
     assert_eq!(tables.current_rows, [Some(last); 2]);

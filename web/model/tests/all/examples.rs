@@ -87,7 +87,10 @@ fn faults_of(spec: &LabSpec, builtin: &BuiltinScenario) -> Vec<String> {
         ));
     }
     let panes = tab.page.shown_views();
-    let is_shown = |title: &&str| panes.iter().any(|(_, view)| view.title() == *title);
+    let is_shown = |id: &&str| {
+        let wanted = tab.session().document.view_with_id(id);
+        panes.iter().any(|(_, view)| *view == wanted)
+    };
     if panes.len() != 2 || !builtin.lesson.iter().all(is_shown) {
         faults.push(format!("its panes are {panes:?}"));
     }

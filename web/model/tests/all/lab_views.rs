@@ -6,6 +6,7 @@ use lightcone_analysis::time_series::{self, Chart};
 use lightcone_core::trace::frame::{Highlight, Panel};
 use lightcone_model::features::export::QuickExport;
 use lightcone_model::page::command::Command;
+use lightcone_trace::frame::MachineTransition;
 
 pub(crate) fn open_at(lab: &str, scenario: &str, ms: u32) -> Tab {
     let mut tab = Tab::at_start(lab, scenario);
@@ -66,6 +67,32 @@ fn the_state_diagram_has_every_change_of_state_and_highlights_the_latest() {
     assert_eq!(latest_transitions(&tab), ["EM C1: PrWr"]);
     pause_at_ms(&mut tab, 135);
     assert_eq!(latest_transitions(&tab), ["MI C2: BusRdX"]);
+    let Panel::Graph {
+        machine: Some(machine),
+        ..
+    } = view(&tab, "Transitions")
+    else {
+        panic!("the graph has a full form")
+    };
+    let letters = |edge: &MachineTransition| {
+        [edge.from, edge.to]
+            .map(|state| machine.states[state].letter)
+            .concat()
+    };
+    let full = Vec::from_iter(
+        machine
+            .transitions
+            .iter()
+            .map(|edge| format!("{} {}", letters(edge), edge.label)),
+    );
+    for edge in [
+        "MI BusRdX / Flush",
+        "MM PrWr / –",
+        "EE PrRd / –",
+        "SS PrRd / –",
+    ] {
+        assert!(full.iter().any(|other| other == edge), "{full:?}");
+    }
     let mut all: Vec<_> = transitions(&tab)
         .into_iter()
         .map(|(states, ..)| states)

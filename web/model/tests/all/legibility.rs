@@ -216,8 +216,13 @@ fn the_labels_of_a_state_diagram_stay_apart() {
 fn times_are_rounded_except_in_csv() {
     let mut tab = open_script("lab causal-multicast\nat 618.512: P1 multicast a", SIZES[1]);
     tab.go_to_end();
+    let lab = tab.session().lab();
     assert_eq!(
-        view_table(&tab, tab.session().run().scenario().lab.spec().screen.table).rows[0][2],
+        view_table(
+            &tab,
+            lab.script_profile().view_title(lab.spec().screen.table)
+        )
+        .rows[0][2],
         "619 ms"
     );
     assert_eq!(complete_table(tab.session().run()).rows[0][2], "618.512 ms");

@@ -236,7 +236,9 @@ fn a_pane_keeps_its_last_state_that_was_not_empty() {
     let mut tab = Tab::at_end("causal-multicast", "intro");
     let shown = |tab: &Tab| {
         let session = tab.session();
-        let (panel, at_us) = session.shown_panel("Held back").unwrap();
+        let (panel, at_us) = session
+            .shown_panel(&session.document.view_with_id("held-back"))
+            .unwrap();
         (session.document.panels().contains(panel), at_us)
     };
     let (is_current, at_us) = shown(&tab);
@@ -244,7 +246,9 @@ fn a_pane_keeps_its_last_state_that_was_not_empty() {
     // Only the current state can answer a question.
     let asks = |tab: &Tab| {
         let session = tab.session();
-        let Some((Panel::Chips { rows, .. }, _)) = session.shown_panel("Held back") else {
+        let Some((Panel::Chips { rows, .. }, _)) =
+            session.shown_panel(&session.document.view_with_id("held-back"))
+        else {
             panic!("the view is a table of chips");
         };
         let mut chips = rows.iter().flat_map(|row| &row.cells).flatten();

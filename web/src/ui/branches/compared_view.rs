@@ -1,6 +1,7 @@
 //! One of the lab's views in both runs, with the cells that differ marked.
 
 use crate::ui::controls::{TableArea, matrix_head};
+use lightcone_figures::ViewId;
 use lightcone_model::Model;
 use lightcone_model::features::branches::compare_tables::TableComparison;
 use yew::prelude::*;
@@ -11,7 +12,7 @@ const STACKED_ROWS_MAX: usize = 2;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub model: Model,
-    pub title: String,
+    pub view: ViewId,
 }
 
 #[component]
@@ -21,7 +22,7 @@ pub(crate) fn ComparedView(props: &Props) -> Html {
     else {
         return html! {};
     };
-    let tables = TableComparison::new(&props.title, [s.document.panels(), &compare.run.views()]);
+    let tables = TableComparison::new(&props.view, [s.document.panels(), &compare.run.views()]);
     html! {
         <div
             class={classes!(
@@ -35,7 +36,7 @@ pub(crate) fn ComparedView(props: &Props) -> Html {
                     <b aria-hidden="true">{ name }</b>
                     <TableArea
                         class="scroll"
-                        label={format!("{}, {name}", props.title)}
+                        label={format!("{}, {name}", props.view.title())}
                         current={tables.current_rows[side]}
                     >
                         <table class="plain-table dense tight matrix">

@@ -5,7 +5,7 @@ mod selectable;
 
 use crate::platform;
 use crate::ui::controls::{FittedDrawing, TableArea, matrix_head, send};
-use lightcone_figures::{Hotspot, HotspotAction, View};
+use lightcone_figures::{Hotspot, HotspotAction, View, ViewId};
 use lightcone_model::Model;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::parts::Part;
@@ -20,7 +20,7 @@ use yew::prelude::*;
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
     pub model: Model,
-    pub title: String,
+    pub view: ViewId,
     pub on_command: Callback<Command>,
 }
 
@@ -33,7 +33,7 @@ pub(crate) fn LabPanel(props: &Props) -> Html {
         hovered,
         on_command: props.on_command.clone(),
     };
-    let panel = s.shown_panel(&props.title).map(|(panel, _)| panel);
+    let panel = s.shown_panel(&props.view).map(|(panel, _)| panel);
     let (current_row, conclusion) = match panel {
         Some(Panel::Chips {
             rows, conclusion, ..
@@ -56,7 +56,7 @@ pub(crate) fn LabPanel(props: &Props) -> Html {
         <>
             <TableArea
                 class={classes!("pane-body", "scroll", content_class)}
-                label={format!("Content of {}", props.title)}
+                label={format!("Content of {}", props.view.title())}
                 current={current_row}
             >
                 { panel.map(|panel| render_table(panel, &selection)) }

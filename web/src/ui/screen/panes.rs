@@ -100,25 +100,24 @@ pub(crate) fn Panes(props: &PanesProps) -> Html {
 
 /// The content of any view but System.
 fn render_view(s: &Session, model: &Model, view: &ViewId, on_command: &Callback<Command>) -> Html {
-    let title: &str = &view.title();
     match view {
         ViewId::Relation => html! { <RelationView model={model.clone()} {on_command} /> },
         ViewId::ClockTable => html! { <ClockTable model={model.clone()} {on_command} /> },
-        _ if s.document.comparison().is_some() => compared_view(model, title),
+        _ if s.document.comparison().is_some() => compared_view(model, view),
         _ if is_variables(view) && s.document.program().is_some() => {
             variables_view(model, on_command)
         }
         // The key keeps a view from inheriting the previous one's scroll position.
         _ => {
             let model = model.clone();
-            html! { <LabPanel key={title} {model} title={title.to_string()} {on_command} /> }
+            html! { <LabPanel key={view.to_key()} {model} view={view.clone()} {on_command} /> }
         }
     }
 }
 
 #[split_point("tools")]
-fn compared_view(model: &Model, title: &str) -> Html {
-    html! { <ComparedView model={model.clone()} title={title.to_string()} /> }
+fn compared_view(model: &Model, view: &ViewId) -> Html {
+    html! { <ComparedView model={model.clone()} view={view.clone()} /> }
 }
 
 fn render_pane(
@@ -139,7 +138,7 @@ fn render_pane(
     let panel = view.panel(s.document.panels());
     let is_table = panel.is_some_and(|panel| !is_picture(panel)) || *view == ViewId::ClockTable;
     let owned_view = view.clone();
-    let table = move |s: &Session| match s.shown_panel(&owned_view.title()) {
+    let table = move |s: &Session| match s.shown_panel(&owned_view) {
         Some((panel, _)) => table_of(panel),
         None => clock_table(s),
     };
@@ -174,7 +173,7 @@ fn render_pane(
 
 /// A few words beside a view's title.
 fn pane_hint(s: &Session, view: &ViewId) -> String {
-    if let Some((_, Some(at_us))) = s.shown_panel(&view.title())
+    if let Some((_, Some(at_us))) = s.shown_panel(view)
         && s.document.comparison().is_none()
     {
         return format!("As it was at {}", format_ms(at_us));
@@ -254,8 +253,7 @@ fn view_picker(
     let choice = |other: &ViewId| {
         let mut text = other.title_among(s.document.panels());
         if let (ViewId::Own(_), Some(compared)) = (other, &compared)
-            && TableComparison::new(&other.title(), [s.document.panels(), compared])
-                .has_differences()
+            && TableComparison::new(other, [s.document.panels(), compared]).has_differences()
         {
             text += " (differs)";
         }

@@ -227,13 +227,18 @@ fn table_panel(ctx: &Context<Python>, view: &View, table: Table, conclusion: Str
     }
 }
 
-fn ring_panel(
-    ctx: &Context<Python>,
-    view: &View,
-    Ring {
+fn ring_panel(ctx: &Context<Python>, view: &View, ring: Ring, conclusion: String) -> Panel {
+    let Ring {
         nodes, keys, down, ..
-    }: Ring,
-) -> Panel {
+    } = ring;
+    let mut details = RingDetails::default();
+    details.size = ring.size;
+    details.conclusion = conclusion;
+    details.links = ring.links;
+    details.links_label = ring.links_label;
+    details.path = ring.path;
+    details.path_label = ring.path_label;
+
     let keys = keys.into_iter().map(|key| ring_key(&nodes, key)).collect();
     let member = |RingPoint { name, at }| RingMember {
         name: with_display_name(ctx, name),
@@ -253,6 +258,7 @@ fn ring_panel(
         members,
         keys,
         moves: Vec::new(),
+        details,
     }
 }
 
@@ -276,8 +282,10 @@ pub(crate) fn panels(
 ) -> Vec<Panel> {
     let panel = |(index, view)| match content(prefix, processes, index) {
         Content {
-            ring: Some(ring), ..
-        } => ring_panel(prefix.ctx, view, ring),
+            ring: Some(ring),
+            sentence,
+            ..
+        } => ring_panel(prefix.ctx, view, ring, sentence),
         Content {
             table, sentence, ..
         } => table_panel(prefix.ctx, view, table, sentence),
@@ -285,25 +293,6 @@ pub(crate) fn panels(
     panel_views(prefix.ctx.setup.lab.description)
         .map(panel)
         .collect()
-}
-
-pub(crate) fn ring_details(
-    prefix: &TracePrefix<'_, Python>,
-    processes: &[ProcessView<'_, Python>],
-    title: &str,
-) -> Option<RingDetails> {
-    let (index, _) =
-        panel_views(prefix.ctx.setup.lab.description).find(|(_, view)| view.title == title)?;
-    let Content { ring, sentence, .. } = content(prefix, processes, index);
-    let ring = ring?;
-    let mut details = RingDetails::default();
-    details.size = ring.size;
-    details.conclusion = sentence;
-    details.links = ring.links;
-    details.links_label = ring.links_label;
-    details.path = ring.path;
-    details.path_label = ring.path_label;
-    Some(details)
 }
 
 pub(crate) fn closing_sentence(

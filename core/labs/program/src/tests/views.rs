@@ -146,7 +146,9 @@ def ring():
     };
     assert_eq!(members[1].points, [1 << 30]);
     assert_eq!(Vec::from_iter(keys.iter().map(|key| key.walk[0].0)), [1, 0]);
-    let details = run.ring_details("Ring");
+    let Some(Panel::Ring { details, .. }) = run.views().into_iter().next() else {
+        panic!("the ring comes first")
+    };
     assert_eq!(
         (details.links, details.path, &*details.conclusion),
         (vec![(0, 1)], vec![1, 0], "Hi.")

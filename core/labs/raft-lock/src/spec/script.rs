@@ -66,7 +66,7 @@ pub(crate) const PROFILE: ScriptProfile = {
     ];
     profile.phrases = PHRASES;
     profile.process_nouns = &[("n|node", "S"), ("c|", "client_")];
-    profile.combined_view = Some(("Votes and logs", &["Votes", "Logs"]));
+    profile.combined_view = Some(("votes-and-logs", &["votes", "logs"]));
     profile.message_names = &[
         "RequestVote",
         "Vote",

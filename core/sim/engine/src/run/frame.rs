@@ -8,8 +8,7 @@ use lightcone_protocol::{DynamicRole, LaneRequest, Reading, Situation, TimingAdv
 use lightcone_spec::{Delay, LinkChange, ProgramError};
 use lightcone_trace::cards::Cards;
 use lightcone_trace::frame::{
-    Cell, Frame, InFlightFrame, LinkFrame, NetworkFrame, Panel, ProcessFrame, RingDetails,
-    RuleFrame, StateMachine, TimerFrame,
+    Cell, Frame, InFlightFrame, LinkFrame, NetworkFrame, Panel, ProcessFrame, RuleFrame, TimerFrame,
 };
 use lightcone_trace::{NONE, NodeId, RecordKind};
 
@@ -108,20 +107,11 @@ impl Run {
         )
     }
 
-    /// The rest of the ring among the [`views`](Run::views) that has this title.
-    pub fn ring_details(&self, title: &str) -> RingDetails {
-        self.store.machine.ring_details(
-            &*self.cursor().protocol_state,
-            self.store.records(),
-            self.position(),
-            title,
-        )
-    }
-
     /// The view that the lab's assignments ask for, with all its rows up to the cursor.
     pub fn unabridged_table(&self) -> Option<Panel> {
         let machine = &self.store.machine;
-        let title = Some(machine.spec().screen.table).filter(|title| !title.is_empty())?;
+        let id = Some(machine.spec().screen.table).filter(|id| !id.is_empty())?;
+        let title = self.scenario.lab.script_profile().view_title(id);
         let views = machine.unabridged_views(
             &*self.cursor().protocol_state,
             self.store.records(),
@@ -305,13 +295,4 @@ pub fn raised_error(run: &Run) -> Option<&ProgramError> {
     run.store
         .machine
         .raised_error(&*run.cursor().protocol_state)
-}
-
-/// The full form of the graph among the [`views`](Run::views), if that is a state machine.
-pub fn state_machine(run: &Run) -> Option<StateMachine> {
-    run.store.machine.state_machine(
-        &*run.cursor().protocol_state,
-        run.store.records(),
-        run.position(),
-    )
 }

@@ -7,7 +7,7 @@ use crate::erased::{DynState, RecordsView};
 use lightcone_base::table::TextTable;
 use lightcone_trace::cards::Cards;
 use lightcone_trace::debugger::{HandlerTrace, Variable};
-use lightcone_trace::frame::{Badge, Band, Field, Panel, RingDetails, StateMachine};
+use lightcone_trace::frame::{Badge, Band, Field, Panel};
 use lightcone_trace::{NodeId, RecordId};
 
 impl<P: Presentation> DynViews for ProtocolAdapter<P> {
@@ -66,27 +66,6 @@ impl<P: Presentation> DynViews for ProtocolAdapter<P> {
         let mut prefix = self.prefix(records, end);
         prefix.history.is_unabridged = true;
         P::views(&prefix, &Self::process_views(protocol_state))
-    }
-
-    fn ring_details(
-        &self,
-        protocol_state: &dyn DynState,
-        records: RecordsView<'_>,
-        end: RecordId,
-        title: &str,
-    ) -> RingDetails {
-        let prefix = self.prefix(records, end);
-        P::ring_details(&prefix, &Self::process_views(protocol_state), title)
-    }
-
-    fn state_machine(
-        &self,
-        protocol_state: &dyn DynState,
-        records: RecordsView<'_>,
-        end: RecordId,
-    ) -> Option<StateMachine> {
-        let prefix = self.prefix(records, end);
-        P::state_machine(&prefix, &Self::process_views(protocol_state))
     }
 
     fn sheet(&self, records: RecordsView<'_>, until: RecordId) -> Option<TextTable> {

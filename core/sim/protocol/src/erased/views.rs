@@ -4,7 +4,7 @@ use super::{DynState, RecordsView};
 use lightcone_base::table::TextTable;
 use lightcone_trace::cards::Cards;
 use lightcone_trace::debugger::{HandlerTrace, Variable};
-use lightcone_trace::frame::{Badge, Band, Field, Panel, RingDetails, StateMachine};
+use lightcone_trace::frame::{Badge, Band, Field, Panel};
 use lightcone_trace::{NodeId, RecordId};
 
 /// A part of [`DynProtocol`](super::DynProtocol).
@@ -38,20 +38,6 @@ pub trait DynViews {
         records: RecordsView<'_>,
         end: RecordId,
     ) -> Vec<Panel>;
-    /// See [`Presentation::ring_details`](crate::Presentation::ring_details).
-    fn ring_details(
-        &self,
-        protocol_state: &dyn DynState,
-        records: RecordsView<'_>,
-        end: RecordId,
-        title: &str,
-    ) -> RingDetails;
-    fn state_machine(
-        &self,
-        protocol_state: &dyn DynState,
-        records: RecordsView<'_>,
-        end: RecordId,
-    ) -> Option<StateMachine>;
     /// The lab's summary table of the records before `until`.
     fn sheet(&self, records: RecordsView<'_>, until: RecordId) -> Option<TextTable>;
     /// See [`ProgramHooks::variables`](crate::ProgramHooks::variables).

@@ -1,4 +1,4 @@
-//! What a ring shows besides the fields of the released [`Panel::Ring`](super::Panel::Ring).
+//! What a ring shows besides its members, keys and moves.
 
 /// Members and keys are given by their index in the panel.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

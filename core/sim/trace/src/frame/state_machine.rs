@@ -1,5 +1,4 @@
-//! A state machine in full, which replaces a [`Panel::Graph`](super::Panel::Graph) where there is
-//! room. `lightcone-core` does not export it.
+//! A state machine in full, with every label and what the run has done.
 
 use super::Highlight;
 use crate::hints::Hue;

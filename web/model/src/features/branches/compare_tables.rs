@@ -1,5 +1,6 @@
 //! Reduces a lab's view to a plain table, so that two runs can be compared cell by cell.
 
+use lightcone_figures::ViewId;
 use lightcone_split::split_point;
 use lightcone_trace::frame::{Cell, Chip, ChipRow, Panel};
 use std::collections::BTreeMap;
@@ -37,10 +38,10 @@ pub struct TableComparison {
 
 impl TableComparison {
     #[split_point("tools")]
-    pub fn new(title: &str, sides: [&[Panel]; 2]) -> TableComparison {
+    pub fn new(view: &ViewId, sides: [&[Panel]; 2]) -> TableComparison {
         let mut tables = TableComparison::default();
         for (side, panels) in sides.into_iter().enumerate() {
-            let panel = panels.iter().find(|panel| panel.title() == title);
+            let panel = view.panel(panels);
             let rows = panel.map(panel_rows).unwrap_or_default();
             let current = match panel {
                 Some(Panel::Chips { rows, .. }) => rows.iter().position(|row| row.is_current),
@@ -236,7 +237,7 @@ mod tests {
             .expect("a setting");
         let tables = |s: &Session| {
             TableComparison::new(
-                "Caches",
+                &s.document.view_with_id("caches"),
                 [
                     s.document.panels(),
                     &s.document.comparison().expect("a comparison").run.views(),
@@ -264,8 +265,9 @@ mod tests {
             );
             lightcone_engine::run(labs::parse(&json).expect("a scenario")).panels()
         });
-        assert!(!TableComparison::new("Logs", [&ours, &ours]).has_differences());
-        let tables = TableComparison::new("Logs", [&ours, &theirs]);
+        let logs = ViewId::own(lightcone_labs::BUILT_IN.native[0], "Logs");
+        assert!(!TableComparison::new(&logs, [&ours, &ours]).has_differences());
+        let tables = TableComparison::new(&logs, [&ours, &theirs]);
         let marked: Vec<usize> = (0..tables.columns.len())
             .filter(|c| tables.differing_details(0, *c).is_some())
             .collect();

@@ -5,7 +5,6 @@ use crate::features::export::describe_selection;
 use crate::page::Page;
 use crate::page::screen::ViewId;
 use crate::session::TrafficHalt;
-use lightcone_engine::state_machine;
 use lightcone_trace::frame::Panel;
 
 /// The stage is magnified from this area, which is that of 1280 × 720 pixels at 1.5 times. The
@@ -40,8 +39,15 @@ pub fn card_font_min_px(page: &Page) -> f32 {
 /// Whether the stage shows a view as a state machine, which fills its room by itself.
 pub fn is_state_machine(page: &Page, view: &ViewId) -> bool {
     let s = page.store.read();
-    let is_graph = matches!(view.panel(s.document.panels()), Some(Panel::Graph { .. }));
-    page.is_presenting() && is_graph && state_machine(s.run()).is_some()
+    let panel = view.panel(s.document.panels());
+    page.is_presenting()
+        && matches!(
+            panel,
+            Some(Panel::Graph {
+                machine: Some(_),
+                ..
+            })
+        )
 }
 
 pub(crate) fn views_below_diagram(page: &Page) -> Vec<ViewId> {

@@ -166,7 +166,7 @@ impl View {
         else {
             return false;
         };
-        let is_filled_later = |forecast: &Forecast| forecast.fills_view(panel.title());
+        let is_filled_later = |forecast: &Forecast| forecast.fills_view(view);
         !has_content(panel) && !self.forecast.as_ref().is_some_and(is_filled_later)
     }
 

@@ -5,6 +5,7 @@ use crate::session::lookahead::last_significant_arrival_us;
 use crate::session::{RunKey, run_at_latest_record};
 use lightcone_diagram::DiagramIndex;
 use lightcone_engine::Run;
+use lightcone_figures::ViewId;
 use lightcone_trace::frame::Panel;
 use std::cell::OnceCell;
 
@@ -21,7 +22,7 @@ pub(super) struct Forecast {
     run: Run,
     index: DiagramIndex,
     /// The titles of the views that have something to show at the end.
-    filled_views: OnceCell<Vec<String>>,
+    filled_views: OnceCell<Vec<ViewId>>,
     pub(super) last_filled_panels: OnceCell<Vec<EarlierPanel>>,
 }
 
@@ -88,13 +89,16 @@ impl Forecast {
         self.run.trace().len() > FITTED_RECORDS_MAX
     }
 
-    /// Whether the view with this title has something to show at the end.
-    pub(super) fn fills_view(&self, title: &str) -> bool {
-        let titles = self.filled_views.get_or_init(|| {
-            let filled = self.run.views().into_iter().filter(has_content);
-            filled.map(|view| view.title().into()).collect()
+    /// Whether a view has something to show at the end.
+    pub(super) fn fills_view(&self, view: &ViewId) -> bool {
+        let filled = self.filled_views.get_or_init(|| {
+            let panels = self.run.views().into_iter().filter(has_content);
+            let lab = self.run.scenario().lab;
+            panels
+                .map(|panel| ViewId::own(lab, panel.title()))
+                .collect()
         });
-        titles.iter().any(|filled| filled == title)
+        filled.contains(view)
     }
 }
 

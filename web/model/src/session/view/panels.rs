@@ -5,6 +5,7 @@
 
 use crate::session::Session;
 use lightcone_engine::Run;
+use lightcone_figures::ViewId;
 use lightcone_trace::RecordId;
 use lightcone_trace::frame::{ChipStyle, Panel};
 
@@ -15,12 +16,11 @@ pub(super) struct EarlierPanel {
 }
 
 impl Session {
-    /// The lab's view with this title, and its time if that is not the cursor's.
-    pub fn shown_panel(&self, title: &str) -> Option<(&Panel, Option<u64>)> {
-        let mut panels = self.document.panels().iter();
-        let current = panels.find(|panel| panel.title() == title)?;
+    /// The data of one of the lab's views, and its time if that is not the cursor's.
+    pub fn shown_panel(&self, view: &ViewId) -> Option<(&Panel, Option<u64>)> {
+        let current = view.panel(self.document.panels())?;
         let earlier = is_empty(current)
-            .then(|| earlier_panel(self, title))
+            .then(|| earlier_panel(self, view))
             .flatten();
         Some(earlier.map_or((current, None), |earlier| {
             (&earlier.panel, Some(earlier.at_us))
@@ -28,7 +28,7 @@ impl Session {
     }
 }
 
-fn earlier_panel<'a>(s: &'a Session, title: &str) -> Option<&'a EarlierPanel> {
+fn earlier_panel<'a>(s: &'a Session, view: &ViewId) -> Option<&'a EarlierPanel> {
     let steps = s.view.story.steps();
     let is_told = steps.last()?.stop < s.run().position();
     // A guide speaks of the current state, and a program's earlier views need its interpreter.
@@ -45,7 +45,7 @@ fn earlier_panel<'a>(s: &'a Session, title: &str) -> Option<&'a EarlierPanel> {
         .get_or_init(|| {
             last_filled_panels(run, &Vec::from_iter(steps.iter().map(|step| step.stop)))
         });
-    kept.iter().find(|earlier| earlier.panel.title() == title)
+    kept.iter().find(|earlier| view.identifies(&earlier.panel))
 }
 
 /// Each view at the last of some records after which it is not empty.

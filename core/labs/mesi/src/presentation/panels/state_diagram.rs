@@ -1,6 +1,7 @@
 //! A line's state diagram for a small pane, built from the transition table. It shows each cache's
 //! state and the last transition.
 
+use super::state_machine::state_machine;
 use crate::presentation::panels;
 use crate::protocol::note::{BusNote, ChangeCause};
 use crate::protocol::stats::LineTransition;
@@ -80,6 +81,7 @@ pub(super) fn panel(prefix: &TracePrefix<'_, Mesi>, processes: &[ProcessView<'_,
         says: describe_transitions(ctx, &latest),
         nodes: states.iter().map(node).collect(),
         edges: edges(ctx, states, &latest),
+        machine: Some(Box::new(state_machine(prefix, processes))),
     }
 }
 

@@ -78,6 +78,7 @@ pub(super) fn view(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> Panel {
             .map(key)
             .collect(),
         moves,
+        details: details(ctx, processes),
     }
 }
 
@@ -130,7 +131,7 @@ fn compared_rings(ctx: &Ctx, table: &MembershipTable) -> Rings {
     }
 }
 
-pub(crate) fn details(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> RingDetails {
+fn details(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> RingDetails {
     let table = newest_membership(ctx, processes);
     let rings = compared_rings(ctx, table);
     let queues = queue_names(ctx, processes);

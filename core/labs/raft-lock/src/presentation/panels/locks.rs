@@ -306,6 +306,7 @@ fn graph_panel(ctx: &Ctx, data: &WaitGraphData) -> Panel {
             .map(|&client| graph_node(ctx, data, client))
             .collect(),
         edges: data.edges.iter().filter_map(edge).collect(),
+        machine: None,
     }
 }
 
