@@ -127,7 +127,8 @@ static REPLICATE: [Param; 4] = [
         "vector",
         ParamType::Json,
         "null",
-        "The write's vector clock, which counts the write itself. By default, it is the next write.",
+        "The write's vector clock, which counts the write itself. By default, it is the next \
+         write.",
     ),
 ];
 

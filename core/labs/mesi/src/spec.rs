@@ -56,7 +56,8 @@ pub(super) static SETUP: [Param; 18] = [
         ParamType::Choice(&SUPPLIERS),
         "\"auto\"",
         "Where a clean line comes from: another cache that has it (as in the Illinois protocol) \
-         or memory. With auto, MSI and write-through use memory, and the others a cache. A dirty line always comes from a cache.",
+         or memory. With auto, MSI and write-through use memory, and the others a cache. A dirty \
+         line always comes from a cache.",
     ),
     Param::new(
         "write_miss_flush",

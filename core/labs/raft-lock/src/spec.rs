@@ -36,8 +36,12 @@ const fn millis_param(
 }
 
 pub(super) static SETTINGS: [Param; 22] = [
-    Param::int("servers", 1..=SERVERS_MAX as u64, "5", "Number of servers.").meaning(Meaning::Size).searched(&["2", "3", "3", "3", "4"]),
-    Param::int("clients", 1..=CLIENTS_MAX, "3", "Number of clients.").meaning(Meaning::Size).searched(&["1", "2", "4"]),
+    Param::int("servers", 1..=SERVERS_MAX as u64, "5", "Number of servers.")
+        .meaning(Meaning::Size)
+        .searched(&["2", "3", "3", "3", "4"]),
+    Param::int("clients", 1..=CLIENTS_MAX, "3", "Number of clients.")
+        .meaning(Meaning::Size)
+        .searched(&["1", "2", "4"]),
     millis_param(
         "heartbeat_ms",
         PERIOD_US_MAX,
@@ -52,27 +56,31 @@ pub(super) static SETTINGS: [Param; 22] = [
         },
         "[150, 300]",
         "Each election timeout is picked at random from this range (§5.2).",
-    ).meaning(Meaning::ElectionTimeout),
+    )
+    .meaning(Meaning::ElectionTimeout),
     Param::new(
         "prevote",
         ParamType::Bool,
         "true",
         "Check for support before starting a new term (thesis 9.6).",
-    ).textbook("false"),
+    )
+    .textbook("false"),
     Param::new(
         "check_quorum",
         ParamType::Bool,
         "true",
         "A leader steps down unless a majority replies. A server that recently heard from a \
          leader refuses to vote (thesis 6.2, 4.2.3).",
-    ).textbook("false"),
+    )
+    .textbook("false"),
     Param::new(
         "stay_candidate",
         ParamType::Bool,
         "false",
         "A candidate that a majority refuses stays a candidate, as in the paper (§5.2). Otherwise \
          it becomes a follower at once.",
-    ).textbook("true"),
+    )
+    .textbook("true"),
     Param::new(
         "noop",
         ParamType::Bool,
@@ -86,21 +94,24 @@ pub(super) static SETTINGS: [Param; 22] = [
         "0",
         "Maximum entries per append; 0 means no limit.",
     )
-        // With fewer, a removed server can depose every leader before the removal is replicated,
-        // unless CheckQuorum prevents it (thesis 4.2.3).
-.searched(&["8"]),
+    // With fewer, a removed server can depose every leader before the removal is replicated,
+    // unless CheckQuorum prevents it (thesis 4.2.3).
+    .searched(&["8"]),
     Param::int(
         "snapshot_every",
         0..=100_000,
         "0",
         "Applied entries between snapshots (§7); 0 means no snapshots.",
-    ).searched(&["2", "5"]),
+    )
+    .searched(&["2", "5"]),
     millis_param(
         "lease_ms",
         DURATION_US_MAX,
         "2000",
         "A client loses its locks if the leader does not hear from it for this long.",
-    ).stated().searched(&["400", "700", "1000"]),
+    )
+    .stated()
+    .searched(&["400", "700", "1000"]),
     Param::new(
         "deadlock",
         ParamType::Choice(&["detect", "wait-die", "wound-wait", "timeout"]),
@@ -121,13 +132,15 @@ pub(super) static SETTINGS: [Param; 22] = [
         WAIT_US_MAX,
         "800",
         "With `timeout`: a transaction is aborted after waiting this long.",
-    ).searched(&["100", "300"]),
+    )
+    .searched(&["100", "300"]),
     millis_param(
         "retry_ms",
         PERIOD_US_MAX,
         "200",
         "A client retries after 1 to 1.5 times this interval.",
-    ).searched(&["80"]),
+    )
+    .searched(&["80"]),
     Param::new(
         "release",
         ParamType::Choice(&["all", "one"]),
@@ -141,39 +154,46 @@ pub(super) static SETTINGS: [Param; 22] = [
         "{}",
         "Each server's initial currentTerm, such as {\"S1\": 4}. The default is the highest term \
          in any log.",
-    ).meaning(Meaning::InitialState),
+    )
+    .meaning(Meaning::InitialState),
     Param::new(
         "votes",
         ParamType::Json,
         "{}",
         "Each server's initial votedFor, such as {\"S1\": \"S3\"}.",
-    ).meaning(Meaning::InitialState),
+    )
+    .meaning(Meaning::InitialState),
     Param::new(
         "commits",
         ParamType::Json,
         "{}",
         "Each server's initial commitIndex, such as {\"S1\": 2}. A majority must have every \
-         committed entry. If it got there only in a later term, as in Figure 8, it can still be lost.",
-    ).meaning(Meaning::InitialState),
+         committed entry. If it got there only in a later term, as in Figure 8, it can still be \
+         lost.",
+    )
+    .meaning(Meaning::InitialState),
     Param::new(
         "logs",
         ParamType::Json,
         "{}",
         "Each server's initial log as a list of terms, such as {\"S1\": [1, 1, 4]}. Use it to \
          recreate examples like Figure 7.",
-    ).meaning(Meaning::InitialState),
+    )
+    .meaning(Meaning::InitialState),
     Param::int(
         "voters",
         0..=SERVERS_MAX as u64,
         "0",
         "At most this many servers, starting with S1, form the initial cluster; 0 means all. The \
          others can be added later.",
-    ).searched(&["2", "3"]),
+    )
+    .searched(&["2", "3"]),
     Param::new(
         "membership",
         ParamType::Choice(&["joint", "single"]),
         "\"joint\"",
-        "How the voters change: by joint consensus (§6) or a single server at a time (thesis 4.1).",
+        "How the voters change: by joint consensus (§6) or a single server at a time \
+         (thesis 4.1).",
     ),
 ];
 
