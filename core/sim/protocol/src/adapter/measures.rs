@@ -2,13 +2,11 @@
 
 use super::{ProcessSlot, ProtocolAdapter, TypedState};
 use crate::ReplyStatus;
-use crate::episodes::Narrator;
 use crate::erased::DynMeasures;
-use crate::erased::{DetectedViolation, DynProtocol, DynState, RecordsView};
+use crate::erased::{DetectedViolation, DynState, RecordsView};
 use crate::meter::MeterCursor;
 use crate::{
-    BrokenAssumption, CheckContext, DiagramHints, Meter, Presentation, ProcessView, Reading,
-    UncheckedRule,
+    BrokenAssumption, CheckContext, Meter, Presentation, ProcessView, Reading, UncheckedRule,
 };
 use lightcone_spec::{ProgramError, Sample};
 use lightcone_trace::{NoteId, RecordId, Violation};

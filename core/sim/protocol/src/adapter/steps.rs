@@ -4,7 +4,7 @@ use super::{NARRATOR_MATCHES_PROTOCOL, ProtocolAdapter};
 use crate::episodes::{EpisodeLog, Narrator, NarratorQuery, Wording};
 use crate::erased::DynSteps;
 use crate::erased::{DynHints, DynNarrator, DynState, HintedRecord, RecordsView};
-use crate::{DiagramHints, Meter, Presentation, TrackHint};
+use crate::{Presentation, TrackHint};
 use lightcone_trace::RecordId;
 use lightcone_trace::hints::{Hint, LaneGroup, RunHints};
 use std::any::Any;

@@ -2,7 +2,7 @@
 
 use super::ProtocolAdapter;
 use crate::erased::DynWords;
-use crate::erased::{DynProtocol, DynState, RecordsView};
+use crate::erased::{DynState, RecordsView};
 use crate::{Context, PastSearch, Presentation};
 use crate::{MessageFacts, NoteFacts};
 use lightcone_base::json::JsonObject;
