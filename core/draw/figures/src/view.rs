@@ -1,11 +1,9 @@
 //! The views of a run, and their data at its cursor.
 
-use crate::caches::draw_caches;
+mod panel_view;
+
 use crate::chart::Charts;
 use crate::drawing::Drawing;
-use crate::graph::draw_graph;
-use crate::matrix::Matrix;
-use crate::ring::Ring;
 use crate::system::{RecentCards, System};
 use crate::table::Table;
 use crate::view_id::slug;
@@ -16,9 +14,8 @@ use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
-use lightcone_trace::frame::{
-    CachePanelData, Frame, GraphEdge, GraphNode, MemoryLine, Panel, StateMachine, Status,
-};
+use lightcone_trace::frame::{Frame, Panel, Status};
+use panel_view::PanelView;
 
 /// A view in a list for the user.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,15 +45,12 @@ pub struct ViewSource<'a> {
     pub(crate) listed_max: usize,
 }
 
+/// Where a view's data come from. A lab's are all panels.
 #[derive(Clone, Debug, PartialEq)]
-enum Content {
+enum Subject {
     /// A sentence that says why there is nothing to draw.
-    Empty(String),
-    Table(Table),
-    Matrix(Matrix),
-    Graph(Vec<GraphNode>, Vec<GraphEdge>, Option<StateMachine>),
-    Ring(Ring),
-    Caches(Vec<CachePanelData>, Vec<MemoryLine>),
+    Nothing(String),
+    Panel(Box<PanelView>),
     System(Box<System>),
     Charts(Charts),
 }
@@ -68,7 +62,7 @@ pub struct View {
     pub(crate) description: String,
     /// A sentence about this moment. May be empty.
     pub conclusion: String,
-    content: Content,
+    subject: Subject,
 }
 
 pub fn panel_description(panel: &Panel) -> &str {
@@ -227,28 +221,28 @@ impl<'a> ViewSource<'a> {
         let frame = self.run.frame();
         let of_panel = |panel: Panel, rows_before: usize| {
             let mut view = View::of_panel(run, &frame, &panel);
-            if let Content::Table(table) = &mut view.content {
-                table.rows_before = rows_before;
-                table.abridge_cells(self.listed_max);
+            if let Subject::Panel(view) = &mut view.subject {
+                view.rows_before = rows_before;
+                view.chips_max = self.listed_max;
             }
             view
         };
-        let nothing = || Content::Empty("Nothing yet.".into());
-        let content = match id {
+        let nothing = || Subject::Nothing("Nothing yet.".into());
+        let subject = match id {
             ViewId::System => {
                 let mut system = System::new(*self, &frame, &[]);
                 RecentCards::default().mark_changes(*self, &mut system, false);
-                Content::System(Box::new(system))
+                Subject::System(Box::new(system))
             }
             ViewId::Relation => return of_panel(self.relation_panel(), 0),
             ViewId::ClockTable => {
                 let (panel, omitted) = self.clock_panel();
                 return of_panel(panel, omitted);
             }
-            ViewId::Charts => Content::Charts(self.charts()),
+            ViewId::Charts => Subject::Charts(self.charts()),
             ViewId::Chart(heading) => Some(self.charts().only(heading))
                 .filter(|chart| chart.titles().count() > 0)
-                .map_or_else(nothing, Content::Charts),
+                .map_or_else(nothing, Subject::Charts),
             ViewId::Own(_) => match self.own_panel(id) {
                 Some(panel) => return of_panel(panel, 0),
                 None => nothing(),
@@ -257,7 +251,7 @@ impl<'a> ViewSource<'a> {
         View {
             description: String::new(),
             conclusion: String::new(),
-            content,
+            subject,
         }
     }
 }
@@ -273,66 +267,38 @@ impl View {
 
     pub fn of_panel(run: &Run, frame: &Frame, panel: &Panel) -> View {
         let mut description = panel_description(panel).to_string();
-        let mut conclusion = String::new();
-        let content = match panel.clone() {
-            Panel::Graph { nodes, .. } if nodes.is_empty() => {
-                Content::Empty(std::mem::take(&mut description))
-            }
-            Panel::Matrix { rows, .. } if rows.is_empty() => {
-                Content::Empty(std::mem::take(&mut description))
-            }
-            Panel::Graph {
-                nodes,
-                edges,
-                machine,
-                ..
-            } => {
-                // A graph's description is about the current moment.
-                conclusion = std::mem::take(&mut description);
-                Content::Graph(nodes, edges, machine.map(|machine| *machine))
-            }
-            Panel::Matrix { columns, rows, .. } => {
+        let mut conclusion = match panel {
+            // A graph's description is about the current moment.
+            Panel::Graph { .. } => std::mem::take(&mut description),
+            Panel::Ring { details, .. } => details.conclusion.clone(),
+            Panel::Chips { conclusion, .. } => conclusion.clone(),
+            _ => String::new(),
+        };
+        let is_empty = match panel {
+            Panel::Graph { nodes, .. } => nodes.is_empty(),
+            Panel::Matrix { rows, .. } => rows.is_empty(),
+            _ => Table::from_panel(panel).is_some_and(|table| table.rows.is_empty()),
+        };
+        let subject = match panel {
+            _ if !is_empty => {
                 let processes = run.display_names().iter().zip(&frame.processes);
-                let crashed = processes
-                    .filter(|(_, process)| process.status == Status::Crashed)
-                    .map(|(name, _)| name.as_str());
-                Content::Matrix(Matrix::new(&columns, &rows, &Vec::from_iter(crashed)))
+                let crashed = processes.filter(|(_, process)| process.status == Status::Crashed);
+                Subject::Panel(Box::new(PanelView {
+                    panel: panel.clone(),
+                    previous: None,
+                    crashed: crashed.map(|(name, _)| name.clone()).collect(),
+                    rows_before: 0,
+                    chips_max: usize::MAX,
+                }))
             }
-            Panel::Ring {
-                details,
-                members,
-                keys,
-                moves,
-                ..
-            } => {
-                conclusion.clone_from(&details.conclusion);
-                Content::Ring(Ring {
-                    members,
-                    keys,
-                    moves,
-                    details,
-                })
-            }
-            Panel::Caches { caches, memory, .. } => Content::Caches(caches, memory),
-            other => {
-                if let Panel::Chips {
-                    conclusion: sentence,
-                    ..
-                } = other
-                {
-                    conclusion = sentence;
-                }
-                match Table::from_panel(panel).filter(|table| !table.rows.is_empty()) {
-                    Some(table) => Content::Table(table),
-                    None if conclusion.is_empty() => Content::Empty("Empty.".into()),
-                    None => Content::Empty(std::mem::take(&mut conclusion)),
-                }
-            }
+            Panel::Matrix { .. } => Subject::Nothing(std::mem::take(&mut description)),
+            _ if conclusion.is_empty() => Subject::Nothing("Empty.".into()),
+            _ => Subject::Nothing(std::mem::take(&mut conclusion)),
         };
         View {
             description,
             conclusion,
-            content,
+            subject,
         }
     }
 
@@ -340,7 +306,7 @@ impl View {
     /// itself, since it may add to that.
     pub(crate) fn reworded(mut self, words: &Words) -> View {
         self.conclusion = words.sentences(&self.conclusion);
-        if let Content::Empty(reason) = &mut self.content {
+        if let Subject::Nothing(reason) = &mut self.subject {
             *reason = words.sentences(reason);
         }
         self
@@ -348,30 +314,24 @@ impl View {
 
     /// Whether it shows a state, and a later view shows another. A chart keeps its past.
     pub(crate) fn is_changed_in(&self, later: &View) -> bool {
-        !matches!(self.content, Content::Empty(_) | Content::Charts(_))
-            && self.content != later.content
+        match (&self.subject, &later.subject) {
+            (Subject::Nothing(_) | Subject::Charts(_), _) => false,
+            (Subject::Panel(view), Subject::Panel(later)) => !view.looks_like(later),
+            (subject, later) => subject != later,
+        }
     }
 
     /// Makes it one of a series: it marks what has changed, and leaves out the past. Returns how
     /// changes are marked.
     pub(crate) fn follow(&mut self, previous: &View) -> Option<&'static str> {
-        match (&mut self.content, &previous.content) {
-            (Content::Matrix(matrix), Content::Matrix(previous)) => {
-                matrix.mark_changes(previous);
-                Some("A thick outline marks what changed.")
-            }
-            (Content::System(system), Content::System(previous)) => {
+        match (&mut self.subject, &previous.subject) {
+            (Subject::System(system), Subject::System(previous)) => {
                 system.mark_changes(previous);
                 None
             }
-            (Content::Table(table), previous) => {
-                let empty = Table::default();
-                table.mark_changes(if let Content::Table(previous) = previous {
-                    previous
-                } else {
-                    &empty
-                });
-                Some("Shaded rows have changed.")
+            (Subject::Panel(view), _) => {
+                view.previous = Some(previous.panel().cloned());
+                view.describe_marks()
             }
             _ => None,
         }
@@ -379,62 +339,73 @@ impl View {
 
     /// A figure shows a state machine in full, even if that has to shrink to fit a slide.
     pub(crate) fn is_state_machine(&self) -> bool {
-        matches!(self.content, Content::Graph(_, _, Some(_)))
+        matches!(
+            self.panel(),
+            Some(Panel::Graph {
+                machine: Some(_),
+                ..
+            })
+        )
+    }
+
+    fn panel(&self) -> Option<&Panel> {
+        match &self.subject {
+            Subject::Panel(view) => Some(&view.panel),
+            _ => None,
+        }
     }
 
     /// Makes it a picture of the start, in which the System view shows the architecture.
     pub(crate) fn remove_traffic(&mut self) {
-        if let Content::System(system) = &mut self.content {
+        if let Subject::System(system) = &mut self.subject {
             system.remove_traffic();
         }
     }
 
     /// See [`System::show_step`]. Other views show a step as they show its end.
     pub(crate) fn show_step(&mut self, source: ViewSource<'_>, story: &Story, first: RecordId) {
-        if let Content::System(system) = &mut self.content {
+        if let Subject::System(system) = &mut self.subject {
             system.show_step(source, story, first);
         }
     }
 
     /// For a step's view that does not [follow](View::follow) another. This replays the run.
     pub(crate) fn mark_changes_since(&mut self, source: ViewSource<'_>, first: RecordId) {
-        if let Content::System(system) = &mut self.content {
+        if let Subject::System(system) = &mut self.subject {
             system.mark_changes_since(source, first);
         }
     }
 
     /// Makes a state machine show only the latest input, as the caption of a presentation does.
     pub fn show_latest_input(&mut self) {
-        if let Content::Graph(_, _, Some(machine)) = &mut self.content
+        if let Subject::Panel(view) = &mut self.subject
+            && let Panel::Graph {
+                machine: Some(machine),
+                ..
+            } = &mut view.panel
             && let Some(latest) = machine.latest.take()
         {
-            *machine = *latest;
+            *machine = latest;
         }
     }
 
     /// The size at which it is drawn in a series, where each picture should be small.
     pub(crate) fn compact_size(&self) -> Point {
-        match self.content {
-            Content::System(_) => (575.0, 330.0),
-            Content::Table(_) | Content::Matrix(_) | Content::Caches(..) => (560.0, 420.0),
-            _ => (360.0, 220.0),
+        match (&self.subject, self.panel()) {
+            (Subject::System(_), _) => (575.0, 330.0),
+            (_, None | Some(Panel::Graph { .. } | Panel::Ring { .. })) => (360.0, 220.0),
+            _ => (560.0, 420.0),
         }
     }
 
     /// Lays it out for a width and a height. The drawing is smaller if that is enough, and larger
     /// if it must be.
     pub fn draw(&self, room: Point) -> Drawing {
-        match &self.content {
-            Content::Empty(text) => Drawing::placeholder(text, room.0),
-            Content::Table(table) => table.draw(room).0,
-            Content::Matrix(matrix) => matrix.draw(room),
-            Content::Graph(nodes, edges, machine) => {
-                draw_graph(nodes, edges, machine.as_ref(), room)
-            }
-            Content::Ring(ring) => ring.draw(room),
-            Content::Caches(caches, memory) => draw_caches(caches, memory, room),
-            Content::System(system) => system.draw(room),
-            Content::Charts(charts) => charts.draw(room),
+        match &self.subject {
+            Subject::Nothing(text) => Drawing::placeholder(text, room.0),
+            Subject::Panel(view) => view.draw(room),
+            Subject::System(system) => system.draw(room),
+            Subject::Charts(charts) => charts.draw(room),
         }
     }
 }
