@@ -7,13 +7,13 @@
 
 mod checks;
 mod description;
-mod editions;
 pub mod examples;
 mod grading;
 pub mod guide;
 pub mod help;
 mod interpreter;
 mod load;
+mod migrations;
 mod presentation;
 mod protocol;
 mod recorded_verdict;
@@ -23,7 +23,6 @@ mod spec;
 mod tests;
 
 pub use description::TestOptions;
-pub use editions::Edition;
 pub use grading::{FoundViolation, TestCase, outline_tests, public_tests, test_cases};
 pub use interpreter::{Interpreter, install, install_yield_check};
 use lightcone_protocol::erased::DynProtocol;
@@ -32,6 +31,7 @@ use lightcone_spec::{LabSpec, Setup};
 use lightcone_split::split_point;
 pub use load::PYTHON;
 pub use load::tests_file::error_in_tests;
+pub use migrations::Edition;
 pub use presentation::cards::gallery::main_variables;
 pub use presentation::cards::is_variable_named;
 pub use presentation::panels::variable_rank;

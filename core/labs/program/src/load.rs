@@ -9,9 +9,9 @@ mod resize;
 pub(crate) mod tests_file;
 
 use crate::description::{self, Description};
-use crate::editions::Edition;
 use crate::examples;
 use crate::interpreter::ProgramSource;
+use crate::migrations::Edition;
 use crate::protocol::Python;
 use crate::protocol::setup::{ProgramLab, Settings};
 use crate::spec::clocks::{CLOCKS_SETTING, parse_clocks};
