@@ -147,7 +147,9 @@ for (const [name, open] of Object.entries(PLACES)) {
 
 test('the fields of a program’s processes keep their text', async ({ page }) => {
   test.slow();
-  expect(await typeIntoEachField(page, openProcesses, ['Python code'], frames)).toEqual(expect.arrayContaining(['Name', 'Arguments']));
+  // The last test types into the editor.
+  const editor = 'Python code. To leave, press Escape and then Tab.';
+  expect(await typeIntoEachField(page, openProcesses, [editor], frames)).toEqual(expect.arrayContaining(['Name', 'Arguments']));
 });
 
 test('the Script panel keeps its text', async ({ page }) => {

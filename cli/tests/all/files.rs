@@ -31,15 +31,14 @@ fn every_example_file_gives_its_expected_result() {
                 .to_str()
                 .expect("the path is UTF-8"),
         );
-        // The table lets some files be refused, but all of them can be read, with a note that names
-        // the cause.
+        // The table lets some files be refused, with a message that names the cause.
         let (status, cause) = status.split_once('|').unwrap_or((status, ""));
         let note = stderr(&output).replace(name, "");
-        // A history's commas and `None` are part of its syntax and need no note.
-        let has_note = note.contains(cause) || command == "history";
-        let is_right = output.status.code() == status.parse().ok()
-            && stdout(&output).contains(expected)
-            && has_note;
+        let is_read =
+            output.status.code() == status.parse().ok() && stdout(&output).contains(expected);
+        // Only JSON makes use of that.
+        let is_refused = command == "run" && !cause.is_empty() && output.status.code() == Some(2);
+        let is_right = is_read || (is_refused && note.contains(cause));
         if !is_right {
             failures.push(format!("{name}: {}: {note}", output.status));
         }

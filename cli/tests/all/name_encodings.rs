@@ -1,9 +1,9 @@
 //! `lightcone grade` decodes the names in archives that are not in UTF-8.
 
 use crate::common::{lightcone_command, stderr, stdout, temp_path};
-use encoding_rs::WINDOWS_1252;
 use lightcone_base::table::read_csv;
 use std::fs;
+use yore::code_pages::CP850;
 
 const ASSIGNMENT: &str = "---\ntitle: T\nkind: assignment\n---\n## Crash\n```do\nload vector-clocks/textbook\n```\n\
     ```check\nuntil: where 1 down\nallow: crash\nshow: act crash P1\n```\n";
@@ -48,9 +48,16 @@ fn assert_decoded(folder: &str, names: &str, encode: impl Fn(&str) -> Vec<u8>) {
 }
 
 #[test]
-fn names_in_a_code_page_are_decoded() {
+fn western_names_are_read_in_the_code_page_of_the_zip_format() {
+    let names = "Müller/Möller.py, Søren/João.py, Weiß/a.py, Weiß/Jääskeläinen.py, Çelik, Émile, \
+                 Óscar, Ødegaard, Øystein Håland, Inês Simões, Niccolò Calì, MUÑOZ, Loïc, \
+                 Þórður, Tõnu, geändert, Mª José, 1º trabalho, Exercício nº 2, Lê";
+    assert_decoded("dos", names, |name| CP850.encode_lossy(name, b'?').into());
+}
+
+#[test]
+fn names_in_other_scripts_are_decoded() {
     for (encoding, names) in [
-        (WINDOWS_1252, "Müller/José.py, Møller"),
         (encoding_rs::IBM866, "Иванова Мария/lock.py, Денис Кравчук"),
         (encoding_rs::SHIFT_JIS, "田中さくら/レポートの課題.py"),
         (encoding_rs::GBK, "王小明/作业.py"),

@@ -27,7 +27,7 @@ fn comments_and_trailing_commas_change_neither_the_value_nor_the_lines() {
 fn pasted_text_is_refused_with_its_line_and_cause() {
     for (text, expected) in [
         ("{\"ü\": 1,\n \"ö\": “x”}", "line 2 has curly quotes"),
-        ("{„a“: 1}", "line 1 has curly quotes"),
+        ("{„a“: „lightcone/1“}", "line 1 has curly quotes"),
         ("{\n\u{a0}\"a\": 1}", "line 2 has a no-break space"),
         (
             "Here is one:\n```json\n{}\n```",

@@ -12,8 +12,10 @@ pub fn strip_comments(text: &str) -> Result<String, String> {
         return Err("this file is empty".into());
     }
     let mut bytes = text.as_bytes().to_vec();
-    json_strip_comments::strip_slice(&mut bytes)
-        .map_err(|_| "a comment or a string is not closed")?;
+    if json_strip_comments::strip_slice(&mut bytes).is_err() {
+        // Its error has no line. The same place is a syntax error in the text as it is.
+        bytes = text.into();
+    }
     // The library also blanks the line ends within a comment.
     for (offset, _) in text.match_indices('\n') {
         bytes[offset] = b'\n';
