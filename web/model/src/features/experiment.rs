@@ -89,17 +89,18 @@ pub(crate) fn handle(page: &mut Page, command: ExperimentCommand) {
         (ExperimentCommand::Open(text), current) => {
             let scenario = page.store.read().document.scenario();
             let resumed = current.filter(|(experiment, _)| experiment.base().lab == scenario.lab);
-            let version = page
-                .experiment
-                .version
-                .filter(|_| text.is_none() && resumed.is_some());
+            let is_resumed = text.is_none() && resumed.is_some();
+            let version = page.experiment.version;
             let text = text.or(resumed.map(|_| page.experiment.text.clone()));
             page.add_history_entry();
             show(
                 page,
                 text.unwrap_or_else(|| examples(page.labs(), &scenario).remove(0)),
             );
-            page.experiment.version = version.or(page.experiment.version);
+            // `show` finds an item by its text, but a resumed experiment stays the item it was.
+            if is_resumed && version.is_some() {
+                page.experiment.version = version;
+            }
             page.write_url_and_save();
         }
         (ExperimentCommand::OpenSaved(item), _) => {

@@ -344,8 +344,7 @@ fn rebuild_with_program(page: &mut Page, lab: &'static dyn Lab) {
     }
 }
 
-/// After a reload, restores the editor. On a phone, shows that a link
-/// contains a program.
+/// After a reload, restores the editor. On a phone, shows that a link contains a program.
 pub(crate) fn restore_editor(page: &mut Page) {
     if page.mode == PageMode::Normal
         && page.store.read().document.program().is_some()

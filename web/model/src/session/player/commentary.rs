@@ -73,9 +73,10 @@ impl Session {
 impl Player {
     /// The time from which the commentary tells a presented run.
     pub(crate) fn commentary_from_us(&self, document: &Document) -> Option<u64> {
-        let improvised_us = self
-            .improvised_from_us(document)
-            .filter(|_| !self.has_guide())?;
+        if self.has_guide() {
+            return None;
+        }
+        let improvised_us = self.improvised_from_us(document)?;
         let scenario = document.run().scenario();
         if self.has_been_live() && !scenario.effective_steps().is_empty() {
             return scenario.automatic_steps_from_us();
