@@ -1,7 +1,7 @@
-//! Keeps guides and answers working when a program of the gallery is edited.
+//! Keeps stored guides and answers working.
 //!
-//! An *edition* is one version of such a program's source. A step that loads a scenario without
-//! naming an edition leaves the edition *open*.
+//! An *edition* is one version of the source of a program in the gallery. A step that loads a
+//! scenario without naming an edition leaves the edition *open*.
 
 use crate::dry_run::play_steps;
 use crate::language::StepCommand;
@@ -9,6 +9,39 @@ use crate::{Guide, GuideError, GuideStep, load_scenario};
 use lightcone_program::Edition;
 use lightcone_scenario::{Labs, Scenario};
 use std::borrow::Cow;
+
+const DOUBLE_QUOTES: [char; 6] = ['"', '“', '”', '„', '«', '»'];
+
+/// A scenario block without the marks of a word processor or a chat, which earlier releases accepted.
+/// Guides are stored as they were typed, and a student cannot correct one.
+pub(crate) fn plain_scenario_block(block: &str) -> String {
+    let mut plain = String::new();
+    // The quote that opened the current string. Between straight quotes, curly ones are text.
+    let mut opening = None;
+    let mut is_escaped = false;
+    let is_fence = |line: &&str| line.trim_start().starts_with("~~~");
+    for line in block.lines().filter(|line| !is_fence(line)) {
+        for c in line.chars() {
+            let is_quote = DOUBLE_QUOTES.contains(&c);
+            let is_space = c.is_whitespace() || matches!(c, '\u{200b}' | '\u{feff}');
+            let straight = match opening {
+                Some('"') => c,
+                _ if is_quote => '"',
+                None if is_space => ' ',
+                _ => c,
+            };
+            if straight == '"' && !is_escaped {
+                opening = opening.xor(Some(c));
+            }
+            is_escaped = !is_escaped && c == '\\';
+            plain.push(straight);
+        }
+        // No string spans lines, but a comment may have a lone quote.
+        opening = None;
+        plain.push('\n');
+    }
+    plain
+}
 
 /// A task's `start` for a student who had the program `source`, if that is another edition of the
 /// task's program.

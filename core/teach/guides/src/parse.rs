@@ -17,6 +17,7 @@ use crate::guide::{
 };
 use crate::language::{Query, StepCommand};
 use crate::markdown::{render_block, render_inline};
+use crate::migrations::plain_scenario_block;
 use crate::task::{ACTION_KINDS, TaskCheck, TaskCondition};
 use crate::{GuideError, error_at, fail_at};
 use front_matter::{FrontMatter, Introduction};
@@ -348,7 +349,7 @@ impl GuideParser {
             }
             match tag {
                 "scenario" => {
-                    let json = strip_comments(&content())
+                    let json = strip_comments(&plain_scenario_block(&content()))
                         .map_err(error_at(line))?
                         .trim()
                         .to_string();

@@ -108,3 +108,14 @@ fn no_version_is_lost_if_the_tab_closes_or_an_old_tab_writes_meanwhile() {
             .all(|key| !key.starts_with("lightcone.earlier."))
     );
 }
+
+#[test]
+fn a_guide_whose_scenario_has_curly_quotes_opens() {
+    let tab = open("0113c974/curly-quotes.md");
+    assert!(tab.page.guide.player.is_some());
+    let scenario = tab.session().document.scenario();
+    assert_eq!(
+        (&*scenario.title, scenario.acts.len()),
+        ("The “tea” run", 1)
+    );
+}
