@@ -46,10 +46,7 @@ pub use correction::{Correction, correct};
 pub use detect::{is_program_file, is_script, lab_id, lab_id_or_default, title};
 pub use highlight::{Token, TokenKind, highlight};
 pub use messages::{MessageFate, describe_message, describe_obstacle, message_command};
-pub use migrations::{
-    compile_first_edition, compile_fourth_edition, compile_second_edition, compile_third_edition,
-    upgrade_experiment,
-};
+pub use migrations::{compile_edition, upgrade_experiment};
 pub use placement::Placement;
 pub use print::{action_command, leader_command, print};
 pub use reference::reference;

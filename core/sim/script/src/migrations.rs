@@ -27,22 +27,23 @@ pub(crate) enum Edition {
     Fifth,
 }
 
-/// Like [`compile`](crate::compile), with the trace hash that a link with `edition=2` has had.
+/// Like [`compile`](crate::compile), with the trace hash that a link with this `edition` has had.
 #[split_point("script")]
-pub fn compile_second_edition(labs: Labs, text: &str) -> Result<CompiledScript> {
-    compile_edition(labs, text, Edition::Second)
-}
-
-/// Like [`compile`](crate::compile), with the trace hash that a link with `edition=3` has had.
-#[split_point("script")]
-pub fn compile_third_edition(labs: Labs, text: &str) -> Result<CompiledScript> {
-    compile_edition(labs, text, Edition::Third)
-}
-
-/// Like [`compile`](crate::compile), with the trace hash that a link with `edition=4` has had.
-#[split_point("script")]
-pub fn compile_fourth_edition(labs: Labs, text: &str) -> Result<CompiledScript> {
-    compile_edition(labs, text, Edition::Fourth)
+pub fn compile_edition(labs: Labs, text: &str, edition: u64) -> Result<CompiledScript> {
+    if let Some(translated) = notation::compile(labs, text, None) {
+        return translated;
+    }
+    let edition = match edition {
+        1 => return compile_first_edition(labs, text),
+        2 => Edition::Second,
+        3 => Edition::Third,
+        4 => Edition::Fourth,
+        _ => return compile_script(labs, text, None),
+    };
+    let script = Script::parse_edition(labs, text, None, edition)?;
+    let mut compiled = schedule::schedule(&script, None)?;
+    compiled.scenario.set_script(Some(text.into()));
+    Ok(compiled)
 }
 
 /// Gives an experiment of editions 1 to 4 the line that keeps its addresses hexadecimal, if it has any.
@@ -57,23 +58,9 @@ pub fn upgrade_experiment(labs: Labs, text: &str) -> String {
     upgraded().unwrap_or_else(|| text.into())
 }
 
-fn compile_edition(labs: Labs, text: &str, edition: Edition) -> Result<CompiledScript> {
-    if let Some(translated) = notation::compile(labs, text, None) {
-        return translated;
-    }
-    let script = Script::parse_edition(labs, text, None, edition)?;
-    let mut compiled = schedule::schedule(&script, None)?;
-    compiled.scenario.set_script(Some(text.into()));
-    Ok(compiled)
-}
-
-/// Like [`compile`](crate::compile), without the corrections that would change the trace hash of a
-/// link that holds only a script.
-#[split_point("script")]
-pub fn compile_first_edition(labs: Labs, text: &str) -> Result<CompiledScript> {
-    if let Some(translated) = notation::compile(labs, text, None) {
-        return translated;
-    }
+/// Compiles without the corrections that would change the trace hash of a link that holds only a
+/// script.
+fn compile_first_edition(labs: Labs, text: &str) -> Result<CompiledScript> {
     let schedule = |script| schedule_first_edition(script, text);
     let corrected = Script::parse_edition(labs, text, None, Edition::Second).and_then(schedule);
     // The first edition had no curl.

@@ -2,7 +2,7 @@
 
 use super::*;
 use lightcone_script::edit::rename_process;
-use lightcone_script::{compile_second_edition, is_script, print};
+use lightcone_script::{compile_edition, is_script, print};
 
 fn post(url: &str, body: &str) -> String {
     format!("curl -X POST http://localhost:{url} \\\n  -H 'Accept: */*' \\\n  -d '{body}'\n")
@@ -247,7 +247,7 @@ fn anonymous_requests_do_not_queue_behind_each_other() {
     // The service has answered "queued", so the last call does not sit through cook's retries.
     assert_eq!(compiled(&text).waits().next(), None);
     assert!(compiled(&text).scenario.until_us < 1_000_000);
-    let released = lightcone_script::compile_third_edition(lightcone_labs::BUILT_IN, &text);
+    let released = lightcone_script::compile_edition(lightcone_labs::BUILT_IN, &text, 3);
     assert_eq!(
         Vec::from_iter(released.unwrap().waits()),
         ["line 10 waited for the retries of cook, whose request has no answer yet"]
@@ -470,7 +470,7 @@ curl -X POST b1/ack"#,
             0x866f14d7aab8af93,
         ),
     ] {
-        let script = compile_second_edition(lightcone_labs::BUILT_IN, text).unwrap();
+        let script = compile_edition(lightcone_labs::BUILT_IN, text, 2).unwrap();
         assert_eq!(
             lightcone_engine::run(script.scenario).hash(),
             hash,

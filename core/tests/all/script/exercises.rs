@@ -5,7 +5,7 @@ use lightcone_core::script::compile;
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_labs::BUILT_IN;
-use lightcone_script::{compile_first_edition, edit};
+use lightcone_script::{compile_edition, edit};
 use lightcone_trace::frame::Panel;
 
 const GIVEN_LOGS: &str = r#"lab raft-lock
@@ -166,7 +166,7 @@ fn first_edition_scripts_keep_their_released_hashes() {
         ),
         ("A: send m1.\nB: recv m1.", 0xb340_43de_ff96_eb18),
     ] {
-        let scenario = compile_first_edition(BUILT_IN, text).unwrap().scenario;
+        let scenario = compile_edition(BUILT_IN, text, 1).unwrap().scenario;
         let shown = edit::script_of(BUILT_IN, &scenario).unwrap();
         assert_eq!(run(shown.text()).hash(), hash, "{}", shown.text());
         assert_eq!(lightcone_engine::run(scenario).hash(), hash, "{text}");

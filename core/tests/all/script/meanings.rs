@@ -3,7 +3,7 @@
 use super::{assert_error, compiled, run};
 use lightcone_engine::Run;
 use lightcone_labs::BUILT_IN;
-use lightcone_script::{Start, compile_fourth_edition, edit};
+use lightcone_script::{Start, compile_edition, edit};
 
 const MANUAL_ACKS: &str = "lab queue\nset auto_ack=false\n";
 const CONFLICT: &str = "lab mesi\nset size=16 ways=1 line=1\nC1 read 10\nC1 read 26\nC1 read 10\n";
@@ -14,7 +14,7 @@ fn count_labels(run: &Run, text: &str) -> usize {
 }
 
 fn fourth_edition(text: &str) -> Run {
-    lightcone_engine::run(compile_fourth_edition(BUILT_IN, text).expect(text).scenario)
+    lightcone_engine::run(compile_edition(BUILT_IN, text, 4).expect(text).scenario)
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The user's names are resolved first, and errors quote what the user has typed.
 
 use super::{assert_error, compiled, run};
-use lightcone_script::{compile_third_edition, follow_note};
+use lightcone_script::{compile_edition, follow_note};
 
 #[test]
 fn naming_the_servers_adds_no_client() {
@@ -10,7 +10,7 @@ fn naming_the_servers_adds_no_client() {
         "lab raft-lock\nnames A B C D E\ncrash E",
     ] {
         assert_eq!(run(text).names()[5..], ["client_A", "client_B", "client_C"]);
-        let released = compile_third_edition(lightcone_labs::BUILT_IN, text).unwrap();
+        let released = compile_edition(lightcone_labs::BUILT_IN, text, 3).unwrap();
         assert_eq!(released.scenario.processes().len(), 10, "{text}");
     }
     let beyond = run("lab raft-lock\nset servers=3\nnames X Y Z Ann Bob Cem Dee");

@@ -21,6 +21,7 @@ pub(crate) mod reports;
 use super::share_link::holds_run;
 use super::storage::Storage;
 use super::storage::StorageArea::{Local, Session};
+use super::work::SCRIPT_EDITION;
 use super::work::{EarlierVersion, Item, Kind, Version, WorkStore, hash};
 use lightcone_base::json::ObjectReader;
 use lightcone_scenario::Labs;
@@ -83,13 +84,8 @@ pub(crate) fn compile_linked_script(
     text: &str,
     edition: Option<&str>,
 ) -> Result<CompiledScript, ScriptError> {
-    match edition {
-        None | Some("1") => script::compile_first_edition(labs, text),
-        Some("2") => script::compile_second_edition(labs, text),
-        Some("3") => script::compile_third_edition(labs, text),
-        Some("4") => script::compile_fourth_edition(labs, text),
-        Some(_) => script::compile(labs, text, None),
-    }
+    let number = edition.map_or(1, |text| text.parse().unwrap_or(SCRIPT_EDITION));
+    script::compile_edition(labs, text, number)
 }
 
 /// Migration 8: a link's experiment in the current edition.
