@@ -15,7 +15,7 @@ use lightcone_engine::story::Story;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use lightcone_trace::frame::{Frame, Panel, Status};
-use panel_view::PanelView;
+use panel_view::{PanelView, Previous};
 
 /// A view in a list for the user.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -285,7 +285,7 @@ impl View {
                 let crashed = processes.filter(|(_, process)| process.status == Status::Crashed);
                 Subject::Panel(Box::new(PanelView {
                     panel: panel.clone(),
-                    previous: None,
+                    previous: Previous::NotInSeries,
                     crashed: crashed.map(|(name, _)| name.clone()).collect(),
                     rows_before: 0,
                     chips_max: usize::MAX,
@@ -330,7 +330,8 @@ impl View {
                 None
             }
             (Subject::Panel(view), _) => {
-                view.previous = Some(previous.panel().cloned());
+                let panel = previous.panel().cloned();
+                view.previous = panel.map_or(Previous::Empty, Previous::Panel);
                 view.describe_marks()
             }
             _ => None,

@@ -1,5 +1,6 @@
 //! Draws a [`Panel`]. A new kind of panel needs only its arm in [`PanelView::draw`].
 
+use super::View;
 use crate::caches::draw_caches;
 use crate::drawing::Drawing;
 use crate::graph::draw_graph;
@@ -9,11 +10,18 @@ use crate::table::Table;
 use lightcone_diagram::scene::Point;
 use lightcone_trace::frame::Panel;
 
+/// The picture before this one. A series marks what has changed since.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum Previous {
+    NotInSeries,
+    Empty,
+    Panel(Panel),
+}
+
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct PanelView {
     pub panel: Panel,
-    /// Set in a series, which marks what has changed: the panel of the previous picture, if it has one.
-    pub previous: Option<Option<Panel>>,
+    pub previous: Previous,
     /// The names of the processes that are down.
     pub crashed: Vec<String>,
     /// The number of earlier rows that a table lacks.
@@ -32,9 +40,10 @@ impl PanelView {
 
     fn table(&self) -> Option<Table> {
         let mut table = self.table_of(&self.panel)?;
-        if let Some(previous) = &self.previous {
-            let previous = previous.as_ref().and_then(|panel| self.table_of(panel));
-            table.mark_changes(&previous.unwrap_or_default());
+        match &self.previous {
+            Previous::NotInSeries => {}
+            Previous::Empty => table.mark_changes(&Table::default()),
+            Previous::Panel(panel) => table.mark_changes(&self.table_of(panel).unwrap_or_default()),
         }
         Some(table)
     }
@@ -49,7 +58,7 @@ impl PanelView {
 
     fn matrix(&self) -> Option<Matrix> {
         let mut matrix = self.matrix_of(&self.panel)?;
-        if let Some(Some(previous)) = &self.previous
+        if let Previous::Panel(previous) = &self.previous
             && let Some(previous) = self.matrix_of(previous)
         {
             matrix.mark_changes(&previous);
@@ -59,26 +68,21 @@ impl PanelView {
 
     /// How a picture in a series marks its changes, if it does.
     pub(super) fn describe_marks(&self) -> Option<&'static str> {
-        match (&self.panel, self.previous.as_ref()?) {
-            (Panel::Matrix { .. }, Some(_)) => Some("A thick outline marks what changed."),
-            (
-                Panel::Matrix { .. }
-                | Panel::Graph { .. }
-                | Panel::Ring { .. }
-                | Panel::Caches { .. },
-                _,
-            ) => None,
-            _ => Some("Shaded rows have changed."),
+        match (&self.panel, &self.previous) {
+            (_, Previous::NotInSeries) => None,
+            (Panel::Matrix { .. }, Previous::Panel(_)) => {
+                Some("A thick outline marks what changed.")
+            }
+            (panel, _) => (!View::is_drawing(panel)).then_some("Shaded rows have changed."),
         }
     }
 
     /// Whether both give the same picture. A table's cells also hold what is not drawn, such as tooltips.
     pub(super) fn looks_like(&self, other: &PanelView) -> bool {
-        match self.panel {
-            Panel::Graph { .. } | Panel::Ring { .. } | Panel::Caches { .. } => {
-                self.panel == other.panel
-            }
-            _ => self.table() == other.table() && self.matrix() == other.matrix(),
+        match &self.panel {
+            Panel::Matrix { .. } => self.matrix() == other.matrix(),
+            panel if View::is_drawing(panel) => *panel == other.panel,
+            _ => self.table() == other.table(),
         }
     }
 
