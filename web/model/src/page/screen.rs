@@ -7,7 +7,6 @@
 pub(super) mod handlers;
 
 use crate::session::Session;
-use crate::session::descriptions::mentioned_panel;
 use lightcone_guides::GuideStep;
 use lightcone_program::VARIABLES_VIEW;
 use lightcone_spec::BuiltinScenario;
@@ -242,16 +241,9 @@ impl ScreenState {
             .builtin()
             .filter(|builtin| !builtin.is_introduction());
         let lesson = builtin.map_or(&[][..], |builtin| builtin.lesson);
-        let mentioned =
-            builtin.and_then(|builtin| mentioned_panel(builtin.watch, s.document.panels()));
-        let titled = |titles: &[&str]| {
-            Vec::from_iter(titles.iter().map(|title| s.document.view_titled(title)))
-        };
-
         let candidates = [
             self.guide_views.clone(),
             Vec::from_iter(lesson.iter().map(|id| s.document.view_with_id(id))),
-            titled(mentioned.as_slice()),
         ];
         for mut views in candidates {
             views.retain(|view| has_view(s, view));

@@ -8,9 +8,7 @@ use lightcone_engine::Run;
 use lightcone_engine::measure::Measurements;
 use lightcone_export::table::TextTable;
 use lightcone_split::split_point;
-use lightcone_trace::frame::Panel;
 use lightcone_trace::{RecordId, RecordKind};
-use std::cmp::Reverse;
 
 /// An event in a few words, without a full stop.
 pub fn event_description(s: &Session, id: RecordId) -> String {
@@ -114,26 +112,4 @@ pub fn event_table(s: &Session) -> TextTable {
             String::new()
         },
     }
-}
-
-/// The view that a text names first.
-pub(crate) fn mentioned_panel<'a>(text: &str, panels: &'a [Panel]) -> Option<&'a str> {
-    let lower = text.to_ascii_lowercase();
-    let locate = |title: &'a str| {
-        let is_whole_word = |at: &usize| {
-            !lower[..*at].ends_with(char::is_alphanumeric)
-                && !lower[at + title.len()..].starts_with(char::is_alphanumeric)
-        };
-        let at = lower
-            .match_indices(&title.to_ascii_lowercase())
-            .map(|(at, _)| at)
-            .find(is_whole_word)?;
-        Some((at, Reverse(title.len()), title))
-    };
-    panels
-        .iter()
-        .map(Panel::title)
-        .filter_map(locate)
-        .min()
-        .map(|(.., title)| title)
 }

@@ -88,9 +88,8 @@ impl Run {
             self.store.records(),
             self.position(),
         );
-        let has_summary = views
-            .iter()
-            .any(|view| view.title().eq_ignore_ascii_case(machine.spec().sheet));
+        let view_ids = self.scenario().lab.script_profile().view_ids;
+        let has_summary = view_ids.iter().any(|(id, _)| *id == machine.spec().sheet);
         if !has_summary {
             views.extend(self.summary_table().map(last_rows_panel));
         }
