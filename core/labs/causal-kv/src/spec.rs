@@ -384,7 +384,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
     http: &HTTP,
     own_clock: Some("clock"),
     buffers_on_disk: false,
-    moments: &["replication"],
     exercises: ExerciseSettings {
         size: &[("nodes", [2, 3, 3]), ("clients", [1, 1, 2])],
         operations: &["put", "get"],

@@ -358,7 +358,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
     timers: &TIMERS,
     http: &HTTP,
     buffers_on_disk: false,
-    moments: &["snoop"],
     sheet: "accesses",
     shows: Some("show"),
     loads: WORKLOADS,

@@ -85,6 +85,7 @@
 )]
 
 mod checks;
+mod migrations;
 mod presentation;
 mod protocol;
 mod scenarios;

@@ -11,7 +11,6 @@ mod traffic;
 
 use crate::checks;
 use crate::protocol::note::ReplyNote;
-use crate::protocol::note::{DeliveryState, MoveReason};
 use crate::protocol::{Ctx, Message, Note, Queue};
 use crate::spec::{script, situations};
 use lightcone_base::json::JsonObject;
@@ -99,15 +98,7 @@ impl Presentation for Queue {
 
     fn note_facts(note: &Note) -> NoteFacts<'_> {
         NoteFacts {
-            milestone: match note {
-                Note::Moved(transition) if matches!(transition.to, DeliveryState::Dead) => {
-                    Some("dead letter")
-                }
-                Note::Moved(transition) if matches!(transition.reason, MoveReason::Expired) => {
-                    Some("visibility timeout expired")
-                }
-                _ => None,
-            },
+            milestone: crate::migrations::milestone(note),
             ..NoteFacts::PLAIN
         }
     }

@@ -601,7 +601,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
     },
     http: &HTTP,
     buffers_on_disk: false,
-    moments: &["copy", "mark"],
     series: &SERIES,
     exercises: ExerciseSettings {
         size: &[("brokers", [2, 3, 3]), ("consumers", [1, 1, 2])],

@@ -58,6 +58,7 @@
 )]
 
 mod checks;
+mod migrations;
 mod presentation;
 mod protocol;
 mod scenarios;

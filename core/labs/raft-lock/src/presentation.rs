@@ -13,7 +13,7 @@ mod traffic;
 use crate::checks;
 use crate::protocol::locks::Outcome;
 use crate::protocol::log::config::servers_json;
-use crate::protocol::note::{LockChange, ReconfigureResult};
+use crate::protocol::note::ReconfigureResult;
 use crate::protocol::routine;
 use crate::protocol::server::noop;
 use crate::protocol::{Config, Ctx, Log, Message, Note, RaftLock, ServerReplyNote, Timer, setup};
@@ -174,24 +174,7 @@ impl Presentation for RaftLock {
 
     fn note_facts(note: &Note) -> NoteFacts<'_> {
         NoteFacts {
-            milestone: match note {
-                Note::Applied(applied) if !applied.cycles.is_empty() => Some("deadlock"),
-                Note::Believes(note) if matches!(note.change, LockChange::LeaseExpired { .. }) => {
-                    Some("lease expired")
-                }
-                Note::Served(served)
-                    if matches!(
-                        **served,
-                        ServerReplyNote::Members {
-                            result: ReconfigureResult::Done,
-                            ..
-                        }
-                    ) =>
-                {
-                    Some("membership changed")
-                }
-                _ => None,
-            },
+            milestone: crate::migrations::milestone(note),
             ..NoteFacts::PLAIN
         }
     }

@@ -769,7 +769,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
     },
     http: &HTTP_ROUTES,
     buffers_on_disk: false,
-    moments: &["vote"],
     phases: Some(Phases {
         word: "term",
         leads: "leader",

@@ -149,7 +149,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
     switches: &SWITCHES,
     scenarios: scenarios::SCENARIOS,
     clocks: lightcone_spec::ClockLabels::Own,
-    moments: &["acknowledgement"],
     own_clock: Some("clock"),
     exercises: ExerciseSettings {
         own: &[LabExercise {

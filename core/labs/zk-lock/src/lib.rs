@@ -49,6 +49,7 @@
 )]
 
 mod checks;
+mod migrations;
 mod presentation;
 mod protocol;
 mod scenarios;

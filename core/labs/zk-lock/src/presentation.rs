@@ -12,7 +12,6 @@ mod reasons;
 mod traffic;
 
 use crate::checks;
-use crate::protocol::note::SessionEvent;
 use crate::protocol::setup::DEFAULT_LOCK_PATH;
 use crate::protocol::{Ctx, Message, Note, ZkLock};
 use crate::spec::{script, situations};
@@ -118,14 +117,7 @@ impl Presentation for ZkLock {
 
     fn note_facts(note: &Note) -> NoteFacts<'_> {
         NoteFacts {
-            milestone: match note {
-                Note::Accessed(access) if !access.accepted => Some("rejected"),
-                Note::Session {
-                    event: SessionEvent::Expired,
-                    ..
-                } => Some("expired"),
-                _ => None,
-            },
+            milestone: crate::migrations::milestone(note),
             ..NoteFacts::PLAIN
         }
     }

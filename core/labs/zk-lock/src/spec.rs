@@ -571,7 +571,6 @@ pub(super) static SPEC: LabSpec = LabSpec {
     scenarios: SCENARIOS,
     timers: &TIMERS,
     buffers_on_disk: false,
-    moments: &["vote", "broadcast"],
     phases: Some(Phases {
         word: "epoch",
         leads: "leading",

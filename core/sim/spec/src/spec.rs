@@ -253,8 +253,6 @@ pub struct LabSpec {
     pub steps: &'static str,
     /// Message kinds. Their order assigns shapes and colours, which are thus the same in every run.
     pub sorts: &'static [&'static str],
-    /// Message kinds whose first arrival is a key moment of a run.
-    pub moments: &'static [&'static str],
     /// What divides a run into phases, if anything does.
     pub phases: Option<Phases>,
     /// Short name of the lab's summary table; empty if it has none.
@@ -311,7 +309,6 @@ impl LabSpec {
         diagram: DiagramStyle::PLAIN,
         screen: ScreenHints::NONE,
         sorts: &[],
-        moments: &[],
         phases: None,
         sheet: "",
         series: &[],

@@ -95,3 +95,16 @@ pub fn former_text(lab: &str, builtin: Option<&str>, text: &str) -> String {
     };
     caption.unwrap_or_else(events)
 }
+
+/// The kinds of message whose first arrival is a key moment in a lab.
+pub fn notable_messages(lab: &str) -> &'static [&'static str] {
+    match lab {
+        "causal-kv" => &["replication"],
+        "mesi" => &["snoop"],
+        "queue" => &["copy", "mark"],
+        "raft-lock" => &["vote"],
+        "total-order" => &["acknowledgement"],
+        "zk-lock" => &["vote", "broadcast"],
+        _ => &[],
+    }
+}

@@ -11,6 +11,7 @@ use lightcone_base::sort::sort_by_key;
 use lightcone_diagram::tooltips::{band_label, describe_event};
 use lightcone_diagram::{Phase, changes_status};
 use lightcone_engine::Run;
+use lightcone_lab_common::migrations::moments::notable_messages;
 use lightcone_spec::Phases;
 use lightcone_trace::frame::Band;
 use lightcone_trace::{BandChange, NodeId, Record, RecordId, RecordKind};
@@ -163,10 +164,10 @@ impl MomentKind {
     }
 }
 
-/// Whether a record receives a message of a kind that the lab lists in its `moments`. This module
-/// calls such messages votes.
+/// Whether a record receives a message of one of the lab's notable kinds. This module calls such
+/// messages votes.
 fn is_vote(run: &Run, record: &Record) -> bool {
-    let kinds = run.scenario().lab.spec().moments;
+    let kinds = notable_messages(run.scenario().lab.spec().id);
     record.kind == RecordKind::Receive && kinds.contains(&run.message_kind(record.message))
 }
 
