@@ -84,6 +84,11 @@ impl UndoHistory {
         self.typing = Some(typing);
     }
 
+    pub(crate) fn end_field_edit(&mut self) {
+        self.typing
+            .take_if(|typing| matches!(typing, Typing::Field));
+    }
+
     /// Whether a keystroke belongs to the last step.
     pub(super) fn continues(&self, typing: &Typing) -> bool {
         match (&self.typing, typing) {
