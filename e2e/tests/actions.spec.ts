@@ -251,12 +251,12 @@ const ACTIONS: Action[] = [
   },
   {
     name: 'lose messages', changes: 'the number beside the slider',
-    from: atHalf, seen: textOf('.network .slider .value'),
+    from: atHalf, seen: (page) => page.getByRole('textbox', { name: 'Loss in %' }).inputValue(),
     steps: [
       {
         mouse: (page) => dragSlider(page, slider('Loss')(page), 0.5),
         keys: keyOn(slider('Loss'), 'ArrowRight', 'ArrowRight'),
-        then: /\| (5\d|4\d|2)%/,
+        then: /^(5\d|4\d|2)$/,
       },
     ],
   },

@@ -2,7 +2,7 @@
 import type { Locator, Page } from '@playwright/test';
 import { expect, test } from '../fixtures.ts';
 import { andPause } from '../gestures.ts';
-import { atEnd, clock, empty, halt, records, start, toEnd, timeText } from '../helpers.ts';
+import { atEnd, clock, empty, halt, isSmall, records, start, toEnd, timeText } from '../helpers.ts';
 import { button, choose, expandSection, openMenu, openTool, showSection } from '../screen.ts';
 
 const SECTION = 'Delays and failures';
@@ -76,4 +76,55 @@ test('Add server adds a server that did not exist', async ({ page }) => {
   await expect.poll(() => names(page)).toContain('S6');
   await expect.poll(async () => (await records(page, 'reply')).find((r) => r.data['op'] === 'add_server')?.label).toBe('change: done');
   expect((await records(page, 'deliver')).map((r) => r.node)).toContain('S6');
+});
+
+const network = (page: Page) => page.evaluate(() => window.lightcone.scenario()['network']);
+
+test('ten arrow keys on a slider make one variant, which one undo takes back', async ({ page }) => {
+  await start(page, '#lab=causal-multicast&scenario=intro');
+  await toEnd(page);
+  const before = await network(page);
+  const loss = page.getByRole('slider', { name: 'Loss' });
+  for (let percent = 1; percent <= 10; percent += 1) {
+    await loss.press('ArrowRight');
+    await expect(page.getByRole('textbox', { name: 'Loss in %' })).toHaveValue(String(percent));
+  }
+  await expect(page.getByRole('status').filter({ hasText: 'the run plays again with 10% loss' })).toBeVisible();
+  expect(await network(page)).toMatchObject({ loss: 0.1 });
+  await page.keyboard.press('Control+z');
+  await expect.poll(() => network(page)).toEqual(before);
+});
+
+test('a typed delay applies with Enter, and a bad one changes nothing', { tag: '@phone' }, async ({ page }) => {
+  await atEnd(page);
+  const before = await network(page);
+  const field = (await showSection(page, SECTION)).getByRole('textbox', { name: 'Delay in ms' });
+  await field.fill('soon');
+  await field.press('Enter');
+  await expect(page.getByText('Delay must be a number')).toBeVisible();
+  await expect(field).toHaveValue('12–26');
+  await field.fill('');
+  await field.pressSequentially('35');
+  expect(await network(page)).toEqual(before);
+  await field.press('Enter');
+  await expect.poll(() => network(page)).toMatchObject({ delay_ms: 35 });
+  await expect(page.getByRole('slider', { name: 'Delay' })).toHaveAttribute('aria-valuetext', '35 ms');
+});
+
+test('the switches stand below the requests at every size and in both directions', { tag: '@phone' }, async ({ page }) => {
+  const sizes = [[1440, 900], [1366, 768], [1366, 650], [960, 700]].map(([width, height]) => ({ width: width!, height: height! }));
+  for (const detail of ['0', 'overview']) {
+    await start(page, `#lab=queue&scenario=intro&r=${detail}`);
+    await toEnd(page);
+    for (const size of isSmall(page) ? [null] : sizes) {
+      if (size) await page.setViewportSize(size);
+      const requests = await showSection(page, 'Requests');
+      await expect(requests.locator('.request-picker + .run-switches label')).toHaveText(['Hold messages', 'Keep sending requests', 'Acknowledge automatically']);
+      // A trial click fails if another section covers the switch.
+      for (const control of await requests.getByRole('switch').all()) {
+        await expect(control).toBeInViewport({ ratio: 1 });
+        await control.click({ trial: true });
+      }
+    }
+  }
 });

@@ -19,6 +19,7 @@ pub mod imported;
 pub mod inspector;
 pub mod log_viewer;
 pub mod memory_trace;
+pub mod network;
 pub mod open_files;
 pub mod presentation;
 pub mod program;

@@ -8,7 +8,9 @@ mod network;
 mod partition;
 mod request;
 mod run_dialog;
+mod run_switches;
 mod setup;
+mod slider;
 mod switches;
 
 pub(crate) use faults::FaultButtons;

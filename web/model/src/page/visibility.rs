@@ -98,14 +98,6 @@ impl Page {
         self.screen.sheet == Sheet::Code && !program::shows_editor(self)
     }
 
-    /// Whether to hide the request section. If the lab has no operations, that section only says
-    /// how to write one.
-    pub fn hides_requests(&self) -> bool {
-        let s = self.store.read();
-        s.lab().spec().operations.is_empty()
-            && (self.is_compact() || s.document.is_gallery_algorithm())
-    }
-
     /// The guide, if its step does not need the whole screen. A phone shows one part at a time
     /// anyway.
     pub fn guide_with_optional_controls(&self) -> Option<Ref<'_, GuidePlayer>> {
@@ -180,7 +172,6 @@ impl Page {
             (_, Section::Steps) if self.guide.player.is_some() => false,
             (_, Section::Steps) if self.has_sentences_in_rows() => self.screen.is_expanded(section),
             (_, Section::Steps | Section::Rules) if self.is_compact() => false,
-            (_, Section::Request) if self.hides_requests() => false,
             _ if self.is_hidden_by_guide(section) => false,
             _ => self.layout.is_open(PanelSlot::Section(section)),
         }

@@ -60,6 +60,7 @@ mod script_panel;
 mod sharing;
 mod shortcuts;
 mod situations;
+mod sliders;
 mod stale_commands;
 mod story;
 mod system_view;

@@ -163,8 +163,8 @@ fn an_algorithm_opens_with_its_steps_and_its_code_stays_open_once_asked_for() {
     tab.follow_link("#lab=program/flood-set");
     assert!(!shows_editor(&tab.page));
     assert!(
-        !tab.page.shows_section(Section::Request),
-        "it has no operations"
+        tab.page.shows_section(Section::Request),
+        "it has no operations, but its messages can be held"
     );
 }
 

@@ -374,9 +374,7 @@ impl App {
                     { button(Sheet::Script, "Script".into()) }
                 }
                 { button(Sheet::Section(Section::Network), "Delays and failures".into()) }
-                if !self.page.hides_requests() {
-                    { button(Sheet::Section(Section::Request), "Request".into()) }
-                }
+                { button(Sheet::Section(Section::Request), "Request".into()) }
                 { button(
                     Sheet::Section(Section::Rules),
                     html! { <><span class={sign} aria-hidden="true" />{ "Rules" }</> },

@@ -2,6 +2,7 @@
 
 use super::argument::{ArgumentInput, ArgumentValues};
 use super::faults::process_label;
+use super::run_switches::RunSwitches;
 use crate::ui::controls::{
     ControlProps, Dropdown, close_and_send, edit_state, menu_item, select_option, select_row,
     selected_index, send, set_state,
@@ -11,10 +12,10 @@ use lightcone_base::format::{capitalised, identifier_to_words};
 use lightcone_model::features::actions::situation_requests;
 use lightcone_model::page::command::{Command, disabled_reason};
 use lightcone_model::session::requests::{
-    AutomaticRequest, RequestOption, Subjects, args_json, argument_suggestions, argument_value,
-    options_by_node, request_json, situation_for,
+    RequestOption, Subjects, args_json, argument_suggestions, argument_value, options_by_node,
+    request_json, situation_for,
 };
-use lightcone_model::session::{LiveCommand, ScenarioCacheKey, Session};
+use lightcone_model::session::{ScenarioCacheKey, Session};
 use lightcone_scenario::Scenario;
 use lightcone_spec::{LabSpec, Operation, Param, ParamType};
 use lightcone_trace::NodeId;
@@ -25,17 +26,21 @@ pub(crate) fn RequestSection(props: &SectionProps) -> Html {
     let spec = props.model.get().lab().spec();
     let model = props.model.clone();
     let on_command = &props.frame.on_command;
-    let heading = match spec.screen.request_heading {
-        "" => "Send a request",
-        heading => heading,
+    let (heading, toggle) = match spec.screen.request_heading {
+        // Only the switch that holds messages is left.
+        _ if spec.operations.is_empty() => ("Messages", ["", ""]),
+        "" => ("Send a request", ["More…", "Less"]),
+        heading => (heading, ["More…", "Less"]),
     };
 
     let content = html! {
         <>
             if spec.operations.is_empty() {
-                <p class="note">
-                    { "No operations yet. Add a method to the class, and it appears here." }
-                </p>
+                if !props.model.get().document.is_gallery_algorithm() {
+                    <p class="note">
+                        { "No operations yet. Add a method to the class, and it appears here." }
+                    </p>
+                }
             } else if props.frame.is_expanded {
                 { deferred!(<RequestForm {model} {on_command} />) }
                 if !spec.loads.named.is_empty() {
@@ -59,51 +64,12 @@ pub(crate) fn RequestSection(props: &SectionProps) -> Html {
             } else {
                 <RequestPicker {model} {on_command} />
             }
-            { automatic_request_switch(&props.model.get(), on_command) }
-            { traffic_switch(&props.model.get(), on_command) }
+            <RunSwitches model={props.model.clone()} {on_command} />
         </>
     };
     props
         .frame
-        .render("Requests", heading.into(), ["More…", "Less"], content)
-}
-
-fn automatic_request_switch(s: &Session, on_command: &Callback<Command>) -> Html {
-    let Some(automatic) = AutomaticRequest::of(s) else {
-        return Html::default();
-    };
-    let checked = automatic.is_on;
-    let toggle = Command::SetSetupField(automatic.setting, (!checked).to_string());
-    html! {
-        <label class="switch hold-switch traffic">
-            <input type="checkbox" role="switch" {checked} onchange={send(on_command, toggle)} />
-            <span>{ automatic.label }</span>
-        </label>
-    }
-}
-
-fn traffic_switch(s: &Session, on_command: &Callback<Command>) -> Html {
-    if s.is_holding() {
-        return Html::default();
-    }
-    let checked = s.player.sends_requests();
-    let onchange = on_command.reform(move |_: Event| LiveCommand::SendRequests(!checked).into());
-    let restart = on_command.reform(|_: MouseEvent| LiveCommand::RestartTraffic.into());
-    html! {
-        <>
-            <label class={classes!("switch", "hold-switch", "traffic", checked.then_some("in-use"))}>
-                <input type="checkbox" role="switch" {checked} {onchange} />
-                <span>{ "Keep sending requests" }</span>
-            </label>
-            if let Some(halt) = s.player.traffic_halt(&s.document) {
-                <p class="note traffic-halt" role="status">
-                    { halt.sentence() }
-                    { " " }
-                    <button class="link" onclick={restart}>{ "Start a fresh run" }</button>
-                </p>
-            }
-        </>
-    }
+        .render("Requests", heading.into(), toggle, content)
 }
 
 /// Buttons that choose what requests are about: one of the run's locks or keys, or a new one.

@@ -298,7 +298,7 @@ pub fn percent_to_json(text: &str) -> String {
     let is_short_number = |part: &str| part.len() <= 4 && part.bytes().all(|b| b.is_ascii_digit());
 
     // Padding to four decimals gives parts per million without rounding: 0.5 % becomes 05000.
-    if !text.is_empty()
+    if text.bytes().any(|b| b.is_ascii_digit())
         && is_short_number(whole)
         && is_short_number(fraction)
         && let Ok(ppm) = format!("{whole}{fraction:0<4}").parse::<u32>()
