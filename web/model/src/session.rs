@@ -47,6 +47,7 @@ pub use player::playback::{PACES, Playback};
 pub use player::traffic::TrafficHalt;
 pub use requests::DrawnArrow;
 pub use view::View;
+pub(crate) use view::arrangement::Arrangement;
 pub use view::cut::CutTool;
 pub use view::detail::{DetailSettings, LaneSettings};
 pub(crate) use view::question::OpenQuestion;

@@ -58,9 +58,9 @@ pub use preset::FigurePreset;
 pub use scale::{AxisScale, StepHeading, Timeline};
 pub use selection::{
     DefaultView, DetailLevel, DetailRequest, FIT_TOLERANCE, FigureRequest, FigureSize, Framing,
-    Highlights, KeyEvent, LaneChoice, LaneHeading, RecordFilter, ResolvedSteps, Rows, RowsWindow,
-    ScriptedSteps, StepRow, axis_range, default_view, figure_view, fit_figure, fit_story_figure,
-    landing_time_us, range_with_margins, step_at,
+    Highlights, KeptLanes, KeyEvent, LaneChoice, LaneHeading, RecordFilter, ResolvedSteps, Rows,
+    RowsWindow, ScriptedSteps, StepRow, axis_range, default_view, figure_view, fit_figure,
+    fit_story_figure, landing_time_us, range_with_margins, step_at,
 };
 pub use sheet::ImportedFigure;
 pub use sources::history::{
@@ -139,6 +139,8 @@ pub struct DiagramView {
     pub cut: Option<CutLine>,
     /// Lanes to omit entirely.
     pub left_out: Vec<NodeId>,
+    /// Limits the planner's choice of `left_out` and `expanded`.
+    pub kept_lanes: Option<KeptLanes>,
     /// Printed width, if this is a figure for a report.
     pub millimetres: Option<f32>,
     pub excerpt: Highlights,
@@ -241,6 +243,7 @@ impl DiagramView {
             hits: Vec::new(),
             cut: None,
             left_out: Vec::new(),
+            kept_lanes: None,
             millimetres: None,
             excerpt: Highlights::default(),
             fade_idle: false,

@@ -17,7 +17,7 @@ pub use default_view::{
 pub use detail::{DetailLevel, DetailRequest};
 pub use figure::{FigureRequest, FigureSize, figure_view, fit_figure, fit_story_figure};
 pub use filter::RecordFilter;
-pub use framing::{Framing, LaneChoice};
+pub use framing::{Framing, KeptLanes, LaneChoice};
 pub use highlights::Highlights;
 pub use rows::{LaneHeading, Rows, RowsWindow, StepRow};
 pub use steps::{KeyEvent, ResolvedSteps, ScriptedSteps, step_at};

@@ -148,7 +148,8 @@ impl Page {
             .tree()
             .original_scenario
             .to_json();
-        if let Some(session) = self.parse_session(&text) {
+        if let Some(mut session) = self.parse_session(&text) {
+            session.viewer().keep_lanes_if_empty();
             self.add_history_entry();
             self.replace_session(session, "reset the run".into());
             self.store.change(Session::restart_talk);
@@ -202,6 +203,7 @@ impl Page {
         // The address of a run that is only viewed would hold the user's program.
         let is_example = !scenario.has_own_program();
         let mut session = Session::new(self.labs(), scenario);
+        session.viewer().keep_lanes_if_empty();
         if is_example {
             mark_as_viewed(&mut session);
         }

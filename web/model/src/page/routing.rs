@@ -7,13 +7,15 @@ use super::screen::{Section, Sheet};
 use super::{Page, WorkerRole};
 use crate::features::actions::{self, load};
 use crate::features::diagram::cut_placement::toggle_cut_command;
+use crate::features::script::ScriptCommand;
 use crate::features::{
     branches, challenge, documents, experiment, explore, export, guide, history_check, imported,
     log_viewer, memory_trace, open_files, presentation, program, script, start,
 };
-use crate::session::{LiveCommand, PlayerCommand, StepEdit, ViewCommand, requests};
+use crate::session::{Arrangement, LiveCommand, PlayerCommand, StepEdit, ViewCommand, requests};
 use lightcone_scenario::Audience;
 use lightcone_split::split_point;
+use std::rc::Rc;
 
 impl Page {
     pub fn handle_command(&mut self, command: Command) {
@@ -39,7 +41,7 @@ impl Page {
         let run_before = self.store.read().document.scenario_cache_key();
         let is_refused = effect == Effect::NeedsValidScript && script::refuse_if_faulty(self);
         if !is_refused {
-            self.route(command);
+            self.route_keeping_arrangement(command, effect);
         }
         debug_assert!(
             effect != Effect::Views
@@ -49,6 +51,30 @@ impl Page {
 
         if !keeps_start_screen {
             self.on_start_screen = false;
+        }
+    }
+
+    /// If the command edits the run, the diagram keeps its direction and its lanes.
+    fn route_keeping_arrangement(&mut self, command: Command, effect: Effect) {
+        // A guide's runs are prepared ones, and a typed script may describe an entirely new run.
+        let is_author = matches!(
+            command,
+            Command::Guide(_) | Command::Script(ScriptCommand::Edit(_))
+        );
+        if effect == Effect::Views || is_author {
+            return self.route(command);
+        }
+        let identify = |page: &Page| {
+            let document = &page.store.read().document;
+            let origin = Rc::clone(&document.tree().original_scenario);
+            ((page.entry_tag(), origin), document.scenario_cache_key())
+        };
+        let (run_before, version_before) = identify(self);
+        let arrangement = Arrangement::of(&self.store.read());
+        self.route(command);
+        let (run, version) = identify(self);
+        if version != version_before && run == run_before {
+            self.store.view(|s| s.keep_arrangement(arrangement));
         }
     }
 

@@ -13,7 +13,7 @@ use super::{SavedSession, Session, Viewer};
 use crate::persistence::share_link::{Link, join_sentences};
 use crate::session::Document;
 use crate::session::View;
-use lightcone_diagram::{Axis, DetailLevel, lane_order};
+use lightcone_diagram::{Axis, DetailLevel, KeptLanes, lane_order};
 use lightcone_scenario::{Labs, Scenario};
 use lightcone_spec::{ClockLabels, TIME_US_MAX};
 use lightcone_trace::{NodeId, RecordId, RecordKind};
@@ -46,6 +46,8 @@ pub(crate) const AXIS_NAMES: [(Axis, &str); 4] = [
     (Axis::Logical, "logical"),
     (Axis::Story, "story"),
 ];
+/// Whether an edited run is shown as rows, by the names in a link.
+const DIRECTION_NAMES: [(bool, &str); 2] = [(false, "right"), (true, "down")];
 /// The key of the selection.
 pub(super) const SELECTION_KEY: &str = "i";
 
@@ -58,7 +60,7 @@ type SettingParser = fn(&mut Viewer, Option<&str>) -> bool;
 
 /// The settings by key, in the order in which they are applied. The order matters: a change of axis
 /// resets the window, for example.
-const SETTING_PARSERS: [(&str, SettingParser); 14] = [
+const SETTING_PARSERS: [(&str, SettingParser); 17] = [
     ("l", apply_labels_setting),
     ("a", apply_axis_setting),
     ("p", migrations::apply_speed_setting),
@@ -69,6 +71,9 @@ const SETTING_PARSERS: [(&str, SettingParser); 14] = [
     ("o", apply_order_setting),
     ("c", apply_collapsed_setting),
     ("g", apply_groups_setting),
+    ("dir", apply_kept_direction_setting),
+    ("idle", apply_kept_hidden_setting),
+    ("open", apply_kept_groups_setting),
     ("q", apply_search_setting),
     ("r", apply_detail_setting),
     ("d", migrations::apply_direction_setting),
@@ -204,7 +209,8 @@ impl Session {
 
     /// The view settings. Always: `l` clock labels, `a` axis, `w` window, `f` follow, `h` hidden
     /// kinds. Unless default: `pace`, `o` lane order, `c` collapsed lanes, `g`
-    /// toggled groups, `r` detail, `q` search, `i` selection.
+    /// toggled groups, `r` detail, `q` search, `i` selection. For an edited run: `dir` its
+    /// direction, `idle` its hidden lanes, `open` its expanded groups.
     pub fn view_settings(&self) -> ViewSettings {
         let labels = name_of(&CLOCK_LABEL_NAMES, self.view.detail.clock_labels());
         let axis = name_of(&AXIS_NAMES, self.view.viewport.axis());
@@ -240,6 +246,11 @@ impl Session {
             .flatten()
             .map(u32::to_string)
             .collect();
+        // A run that has been live has a time axis, but it reopens as an ordinary run.
+        let direction = self.view.kept_direction().map_or("", |is_rows| {
+            name_of(&DIRECTION_NAMES, is_rows && !self.player.has_been_live())
+        });
+        let kept = self.view.lane_settings.kept.clone().unwrap_or_default();
         let optional = [
             (
                 "pace",
@@ -252,6 +263,9 @@ impl Session {
             ("o", format_lanes(self.view.lane_settings.order())),
             ("c", format_lanes(self.view.lane_settings.collapsed())),
             ("g", format_lanes(self.view.lane_settings.toggled_groups())),
+            ("dir", direction.into()),
+            ("idle", format_lanes(&kept.hidden)),
+            ("open", format_lanes(&kept.expanded)),
             ("r", self.view.detail_setting().into()),
             (
                 "q",
@@ -484,6 +498,31 @@ fn apply_collapsed_setting(s: &mut Viewer, value: Option<&str>) -> bool {
 fn apply_groups_setting(s: &mut Viewer, value: Option<&str>) -> bool {
     let (toggled, is_valid) = s.document.parse_lanes(value);
     s.view_mut().lane_settings.set_toggled_groups(toggled);
+    is_valid
+}
+
+fn apply_kept_direction_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    let parsed = parse_name(&DIRECTION_NAMES, value);
+    s.view_mut().lane_settings.kept = parsed.map(|_| KeptLanes::default());
+    if let Some(is_rows) = parsed {
+        s.view_mut().restore_direction(is_rows);
+    }
+    parsed.is_some() || value.is_none()
+}
+
+fn apply_kept_hidden_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    let (hidden, is_valid) = s.document.parse_lanes(value);
+    if let Some(kept) = &mut s.view_mut().lane_settings.kept {
+        kept.hidden = hidden;
+    }
+    is_valid
+}
+
+fn apply_kept_groups_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    let (expanded, is_valid) = s.document.parse_lanes(value);
+    if let Some(kept) = &mut s.view_mut().lane_settings.kept {
+        kept.expanded = expanded;
+    }
     is_valid
 }
 

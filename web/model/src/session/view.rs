@@ -1,5 +1,6 @@
 //! How the run is shown: the viewport, the detail, the framing and the selection.
 
+pub(super) mod arrangement;
 mod commands;
 pub(super) mod cut;
 pub(super) mod detail;
@@ -25,7 +26,7 @@ use explanations::Explanations;
 use forecast::Forecast;
 use framing::FramingState;
 use lightcone_diagram::scene::Point;
-use lightcone_diagram::{Timeline, default_view};
+use lightcone_diagram::{KeptLanes, Timeline, default_view};
 use lightcone_engine::Run;
 use lightcone_spec::{BuiltinScenario, ClockLabels};
 use present::PresentCache;
@@ -108,7 +109,9 @@ impl View {
 
     /// Call this when the run has other processes.
     pub(super) fn forget_lanes(&mut self) {
+        let was_kept = self.lane_settings.kept.is_some();
         self.lane_settings = LaneSettings::default();
+        self.lane_settings.kept = was_kept.then(KeptLanes::default);
         self.card_positions.clear();
         self.search = None;
         self.cut = None;

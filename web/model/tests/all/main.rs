@@ -7,6 +7,7 @@ mod network;
 mod overlaps;
 mod tab;
 
+mod arrangement;
 mod branches;
 mod clicks;
 mod clocks;

@@ -305,6 +305,10 @@ impl<'a> DetailChooser<'a> {
     /// Whether the story is about a group's `members`: the scenario says so, an author names a
     /// member, or an episode asks to expand the group.
     fn is_about(&self, members: &[NodeId], view: &DiagramView) -> bool {
+        if let Some(kept) = &view.kept_lanes {
+            let is_expanded = members.iter().any(|member| kept.expanded.contains(member));
+            return is_expanded || needs_own_lanes(self.run, members, 0);
+        }
         let is_named =
             |event: &KeyEvent| members.iter().any(|&member| event.names(self.run, member));
         let mut told = self.story.steps.iter().flat_map(|step| &step.episodes);

@@ -122,6 +122,26 @@ impl Framing {
     }
 }
 
+/// The lanes that stay while the user edits a run. An edit can add a lane, but removes none.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct KeptLanes {
+    /// The only processes that may be left out, as long as they are idle.
+    pub hidden: Vec<NodeId>,
+    /// See [`Framing::expanded`]. Another group expands only if the user disturbs its members.
+    pub expanded: Vec<NodeId>,
+}
+
+impl KeptLanes {
+    /// A lane for every client. Servers share one, unless they are the lab's subject.
+    pub fn for_new_run(index: &DiagramIndex) -> KeptLanes {
+        let mut lanes = KeptLanes::default();
+        if index.hints.groups_need_overview {
+            lanes.expanded = LaneChoice::all(index).expanded;
+        }
+        lanes
+    }
+}
+
 /// Which lanes a run needs on screen.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LaneChoice {
@@ -154,9 +174,11 @@ impl LaneChoice {
         view.expanded = view.expanded_after_toggling(&expanded);
         let is_crowded = Lanes::of(run, index, view).count() > UNCROWDED_LANES_MAX;
         let is_prepared = run.scenario().steps.is_empty() && view.excerpt.is_authored(run);
-        let leaves_out = (is_crowded || is_prepared)
-            && view.folded
-            && !run.scenario().lab.capabilities().drawing;
+        let may_hide = match &view.kept_lanes {
+            Some(kept) => !kept.hidden.is_empty(),
+            None => is_crowded || is_prepared,
+        };
+        let leaves_out = may_hide && view.folded && !run.scenario().lab.capabilities().drawing;
         // Only the search for idle lanes needs the marks of a long run.
         let marks_max = if leaves_out {
             EXPORT_MARKS_MAX
@@ -277,7 +299,8 @@ impl DiagramView {
     }
 }
 
-/// The processes that have no part in some content. Empty if that applies to all.
+/// The processes that have no part in some content, and whose lanes are not kept. Empty if none has
+/// a part.
 pub(super) fn idle_lanes(content: &Content) -> Vec<NodeId> {
     let Content {
         run, index, view, ..
@@ -325,5 +348,10 @@ pub(super) fn idle_lanes(content: &Content) -> Vec<NodeId> {
                 .iter()
                 .any(|event| event.concerns(run, node))
     };
-    (0..run.names().len() as NodeId).filter(is_idle).collect()
+    let may_hide = |node: &NodeId| {
+        let kept = view.kept_lanes.as_ref();
+        kept.is_none_or(|kept| kept.hidden.contains(node))
+    };
+    let nodes = 0..run.names().len() as NodeId;
+    nodes.filter(may_hide).filter(is_idle).collect()
 }

@@ -1,7 +1,9 @@
 //! What the diagram shows of a run: its clocks, kinds of messages and lanes.
 
 use crate::lists::toggle;
-use lightcone_diagram::{Axis, DetailLevel, DiagramIndex, LINK_LAYER, message_kind_of_record};
+use lightcone_diagram::{
+    Axis, DetailLevel, DiagramIndex, KeptLanes, LINK_LAYER, message_kind_of_record,
+};
 use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{NodeId, RecordId};
@@ -115,6 +117,8 @@ pub struct LaneSettings {
     order: Vec<NodeId>,
     /// The groups that the user has expanded or joined, each by its first member.
     toggled_groups: Vec<NodeId>,
+    /// `None` unless the user builds the run or has edited it.
+    pub(in crate::session) kept: Option<KeptLanes>,
 }
 
 impl LaneSettings {

@@ -35,6 +35,7 @@ impl Session {
             ringed: Vec::new(),
             veil: None,
             focus: None,
+            kept_lanes: self.view.lane_settings.kept.clone(),
             ..self.unframed_view(length, length)
         }
     }

@@ -1,7 +1,7 @@
 //! Shows a run that does not fit one row as its figure, with time running down.
 //!
 //! The direction is decided once, when a run opens or its script is typed. It does not depend on the
-//! window, so a link looks the same everywhere.
+//! window, so a link looks the same everywhere. An edited run [keeps it](super::arrangement).
 
 use crate::session::{DetailSettings, Document, LaneSettings, RunKey, Session, View, Viewer};
 use lightcone_diagram::scene::{Point, Scene};
@@ -56,7 +56,7 @@ struct Marks {
 pub(super) struct RowsState {
     room: Option<RowsRoom>,
     /// Whether the run did not fit one row when it opened. `None` until that is known.
-    is_long: Option<bool>,
+    pub(super) is_long: Option<bool>,
     /// The rows are `None` if the run has too many events.
     fitted: Option<(RowsKey, Option<Rc<Rows>>)>,
     marked: Option<(Marks, Rc<Rows>)>,
