@@ -218,6 +218,8 @@ fn ink_of(position: usize, item: &SceneItem) -> Option<Ink> {
         (_, None) => None,
         (_, Some(ShapeOwner::Arrow(_))) => Some(Ink::Arrow),
         (Shape::Path { .. } | Shape::Ring { filled: false, .. }, _) => None,
+        // Where a text interrupts the line of a violation, the rest is short but still no mark.
+        (Shape::Line { dash: Some(_), .. }, _) if item.ink == ColourRole::Bad => None,
         (Shape::Line { from, to, .. }, _) if distance(*from, *to) > MARK_STROKE_MAX => None,
         (_, Some(ShapeOwner::Event(id))) => Some(match item.ink {
             ColourRole::Band(_) => Ink::Bar(id),

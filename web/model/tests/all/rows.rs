@@ -268,3 +268,10 @@ fn another_run_closes_the_details_of_a_violation() {
     choose_scenario(&mut tab, "raft-lock", "intro");
     assert!(!tab.page.screen.is_expanded(Section::Rules));
 }
+
+#[test]
+fn the_line_of_a_violation_does_not_turn_a_short_example_into_rows() {
+    for example in ["no-merge", "no-tick"] {
+        assert!(!has_rows(&Tab::at_start("vector-clocks", example)));
+    }
+}
