@@ -156,7 +156,7 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
     }
 
     /// The panel with the order of delivery at each process. `if_different` follows the finding
-    /// that the orders differ.
+    /// that the orders differ. With `is_total`, they differ unless each is a prefix of the longest.
     pub fn panel<P: Protocol>(
         &self,
         prefix: &TracePrefix<'_, P>,
@@ -164,6 +164,7 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
         hues: &ItemHues,
         caption: &str,
         if_different: &str,
+        is_total: bool,
     ) -> Panel {
         let limit = prefix.row_limit(ROWS_MAX);
         let names = self.distinct_names(limit);
@@ -186,7 +187,7 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
 
         let mut conclusion = String::new();
         if !prefix.is_truncated() {
-            conclusion = self.compare_orders(prefix.ctx, &names, if_different);
+            conclusion = self.compare_orders(prefix.ctx, &names, if_different, is_total);
         }
         if prefix.is_truncated() || self.by_process.iter().any(|all| all.len() > limit) {
             conclusion += " Earlier deliveries are left out.";
@@ -232,6 +233,7 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
         ctx: &Context<P>,
         names: &BTreeMap<ItemId, String>,
         if_different: &str,
+        is_total: bool,
     ) -> String {
         let name = |item: &T| {
             in_sentence(
@@ -271,7 +273,11 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
             .iter()
             .any(|order| order.iter().zip(longest).any(|(a, b)| a.id() != b.id()))
         {
-            return format!("The orders differ. {if_different}");
+            return if is_total || has_swapped_pair(&orders) {
+                format!("The orders differ. {if_different}")
+            } else {
+                "The processes have delivered different multicasts so far.".into()
+            };
         }
 
         let behind = (0..)
@@ -294,4 +300,14 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
             format!("Every process has delivered {}.", order.join(", then "))
         }
     }
+}
+
+/// Whether two processes have delivered the same two items in opposite orders.
+fn has_swapped_pair<T: LoggedItem>(orders: &[Vec<&T>]) -> bool {
+    orders.iter().any(|order| {
+        let places = BTreeMap::from_iter(order.iter().map(|item| item.id()).zip(0_usize..));
+        let place = |item: &&T| places.get(&item.id()).copied();
+        let mut others = orders.iter();
+        others.any(|other| !other.iter().filter_map(place).is_sorted())
+    })
 }

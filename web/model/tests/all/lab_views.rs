@@ -1,6 +1,6 @@
 //! The views and charts of the Raft and MESI labs, and helpers that read any lab's.
 
-use crate::helpers::{assert_contains, pause_at_ms};
+use crate::helpers::{assert_contains, pause_at_ms, view_table};
 use crate::tab::Tab;
 use lightcone_analysis::time_series::{self, Chart};
 use lightcone_core::trace::frame::{Highlight, Panel};
@@ -221,4 +221,24 @@ fn votes_and_logs_share_one_entry_of_the_menu() {
     let mut offered = Vec::from_iter(views.iter().map(|view| view.title()));
     offered.retain(|title| title.contains("Votes") || title.contains("Logs"));
     assert_eq!(offered, ["Votes and logs"]);
+}
+
+#[test]
+fn deliveries_say_that_orders_differ_only_if_two_multicasts_are_swapped() {
+    let conclusion = |network: &str| {
+        let mut tab = Tab::open("");
+        tab.paste(&format!(
+            "lab causal-multicast\n{network}\nat 10: P1 multicast a\nat 10: P2 multicast b\nuntil 100"
+        ));
+        tab.go_to_end();
+        view_table(&tab, "Deliveries").conclusion
+    };
+    assert_eq!(
+        conclusion("network loss=1"),
+        "The processes have delivered different multicasts so far."
+    );
+    assert_eq!(
+        conclusion("network delay=20"),
+        "The orders differ. This is allowed only for concurrent multicasts."
+    );
 }

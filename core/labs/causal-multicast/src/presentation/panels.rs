@@ -29,7 +29,7 @@ pub(crate) fn views(
     };
     vec![
         buffers_panel(ctx, processes, &log, &hues),
-        log.panel(prefix, processes, &hues, caption, if_different),
+        log.panel(prefix, processes, &hues, caption, if_different, false),
         vectors_panel(ctx, processes),
     ]
 }

@@ -107,6 +107,7 @@ pub(crate) fn views(
             &hues,
             caption,
             "This breaks total order.",
+            true,
         ),
         accounts_panel(ctx, processes),
     ];
