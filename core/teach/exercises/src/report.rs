@@ -263,7 +263,14 @@ impl Report<'_> {
             .into_iter()
             .find(|panel| panel.title() == title)?;
         let mut table = panel_table(&panel)?;
-        let end = format_ms(run.trace().last_us());
+        // The table still holds at the scenario's end, which is the time that the page shows.
+        let (last_us, until_us) = (run.trace().last_us(), run.scenario().until_us);
+        let is_complete = run.next_us().is_none_or(|next_us| next_us > until_us);
+        let end = format_ms(if is_complete {
+            last_us.max(until_us)
+        } else {
+            last_us
+        });
         let caption = format!("The run up to {end}. {}", table.says);
         table.says = caption.trim_end().into();
         Some(table)

@@ -67,6 +67,7 @@ mod story;
 mod system_view;
 mod tables;
 mod traffic;
+mod tutorial;
 mod typed_text;
 mod undo;
 mod visibility;

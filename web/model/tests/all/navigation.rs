@@ -2,9 +2,12 @@
 
 use crate::helpers::{
     CRASH_BRANCH, assert_contains, branch_names, branched, choose_scenario, crash, current_branch,
-    shown_ms, textbook, user_actions,
+    saved, shown_ms, textbook, user_actions,
 };
 use crate::tab::Tab;
+use lightcone_core::labs;
+use lightcone_model::features::script::ScriptCommand;
+use lightcone_model::persistence::work::Kind;
 
 const LEADER_CRASH: &str = "#lab=raft-lock&scenario=leader-crash";
 
@@ -167,4 +170,17 @@ fn a_link_that_failed_is_never_overwritten() {
             );
         }
     }
+}
+
+#[test]
+fn opening_example_scripts_saves_no_work_and_leaves_nothing_to_undo() {
+    let mut tab = Tab::open("");
+    for example in labs::find("zk-lock").unwrap().script_profile().examples {
+        tab.run(ScriptCommand::Start(example.text.into()).into());
+        let opened = tab.scenario();
+        tab.press("Control+z");
+        tab.wait_ms(1_000.0);
+        assert_eq!((tab.scenario(), tab.notice()), (opened, ""));
+    }
+    assert!(saved(&tab.browser, Kind::Run).is_empty());
 }

@@ -4,6 +4,7 @@ use super::explanations::RecordKey;
 use super::viewport::window_covering;
 use crate::session::{Document, Session, View, Viewer};
 use lightcone_diagram::{DiagramView, is_dense};
+use lightcone_engine::Run;
 use lightcone_program as program;
 use lightcone_spec::Program;
 use lightcone_trace::causality::{is_event, receive_or_drop_record};
@@ -106,6 +107,27 @@ impl Session {
 }
 
 impl View {
+    /// The step that the list highlights. A receive shares its place in the diagram with its effects,
+    /// so selecting it highlights the step whose number is drawn there.
+    pub fn highlighted_step(&self, run: &Run) -> Option<usize> {
+        let current = self.story.current_step(run);
+        let Some(selected) = self.selection.selected()[0] else {
+            return current;
+        };
+        let event_of = |index: usize| Some(self.story.steps().get(index)?.event.id);
+        let next = current.map_or(0, |index| index + 1);
+        let is_effect = |id: RecordId| {
+            let record = (id < run.trace().len()).then(|| run.trace().record(id));
+            record.is_some_and(|record| record.cause == selected && record.at_us == run.now_us())
+        };
+        let has_own_step = current.and_then(event_of) == Some(selected);
+        if !has_own_step && event_of(next).is_some_and(is_effect) {
+            Some(next)
+        } else {
+            current
+        }
+    }
+
     /// The last visible event before the cursor.
     fn last_event(&self, document: &Document) -> Option<RecordId> {
         let newest = document.frame().event?;
