@@ -20,7 +20,7 @@ use yew::prelude::*;
 pub(crate) fn StepsSection(props: &SectionProps) -> Html {
     let s = props.model.get();
     let on_command = &props.frame.on_command;
-    let current = s.view.story.current_step(s.run());
+    let current = s.view.highlighted_step(s.run());
     let list = use_node_ref();
     use_current_step_in_view(
         &list,
