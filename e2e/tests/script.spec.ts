@@ -55,7 +55,7 @@ test('held messages are delivered and lost by pointer and by keyboard', { tag: '
   await page.keyboard.press('Enter');
   await expect(page.getByRole('group', { name: 'In transit' }).getByRole('listitem')).toHaveCount(1);
   expect((await records(page, 'receive')).map((record) => record.node)).toEqual(['S1']);
-  await page.getByRole('switch', { name: 'Hold messages' }).click();
+  await (await showSection(page, 'Requests')).getByRole('switch', { name: 'Hold messages' }).click();
   await expect.poll(async () => (await records(page, 'receive'))[1]?.node).toBe('S2');
 });
 
