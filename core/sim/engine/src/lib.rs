@@ -13,6 +13,8 @@
     reason = "results must be the same on every platform"
 )]
 
+mod attribution;
+mod event_pattern;
 pub mod event_ref;
 pub mod explore;
 mod hash;
@@ -24,6 +26,8 @@ pub mod shrink;
 mod sim;
 pub mod story;
 
+pub use attribution::Attribution;
+pub use event_pattern::EventPattern;
 pub use lightcone_protocol::erased::HintedRecord;
 pub use network::{Network, SendResult};
 pub use run::{

@@ -20,6 +20,10 @@ use lightcone_trace::{Action, ActionTime, PlannedAction};
 const RECORDS_MAX: u32 = 5_000_000;
 /// The most records in the run of a program, which likewise take a few seconds.
 const PROGRAM_RECORDS_MAX: u32 = 500_000;
+/// The most records that are simulated to find an event.
+const SEARCH_RECORDS_MAX: u32 = 50_000;
+/// The time in which most events follow their cause.
+const FIRST_SEARCH_US: u64 = 16_000;
 /// A snapshot interval that no run reaches.
 const NO_SNAPSHOTS: u32 = 1 << 31;
 
@@ -118,6 +122,31 @@ impl ScenarioBuilder {
         self.advance_to(at_us).map(|run| &*run)
     }
 
+    /// Simulates from `from_us` until `find` has a result or `until_us` is reached, and then goes back.
+    pub fn search<T>(
+        &mut self,
+        from_us: u64,
+        until_us: u64,
+        find: impl Fn(&Run) -> Option<T>,
+    ) -> Result<Option<T>, String> {
+        let run = self.advance_to(from_us)?;
+        let start = mark_return_point(run);
+        let records_max = run.position() + SEARCH_RECORDS_MAX;
+        // Each round doubles the time, so `find` reads the records only twice over.
+        let mut span_us = FIRST_SEARCH_US;
+        let found = loop {
+            let at_us = until_us.min(from_us + span_us);
+            let is_complete = run.seek_without_yielding(at_us, records_max);
+            let found = find(run);
+            if found.is_some() || !is_complete || at_us == until_us {
+                break found;
+            }
+            span_us *= 2;
+        };
+        go_back(run, start);
+        Ok(found)
+    }
+
     /// See [`Run::played_out_us`]. After a `settle` action, that is when liveness is checked.
     pub fn played_out_us(&mut self, from_us: u64) -> Result<u64, String> {
         self.play_out(from_us, None).map(|end| end.at_us)
@@ -157,12 +186,7 @@ impl ScenarioBuilder {
         if !run.store.machine.reports_routine() || !run.head.is_undisturbed(&run.plan) {
             play_out.routine_delay_us = None;
         }
-        if run.store.machine.interrupt().is_some() {
-            // An interrupted event is undone by a replay from the last snapshot, so take one here.
-            run.snapshots = vec![run.head.clone()];
-        }
-        // Going back is cheaper than a fork, which copies the last block of every log.
-        let start = run.head.clone();
+        let start = mark_return_point(run);
         let is_settling = start.settling.is_in_progress();
         let end = if is_settling {
             PlayedOut {
@@ -232,6 +256,15 @@ impl ScenarioBuilder {
             ),
         })
     }
+}
+
+/// The state for [`go_back`], which is cheaper than a fork: that copies the last block of every log.
+fn mark_return_point(run: &mut Run) -> World {
+    if run.store.machine.interrupt().is_some() {
+        // An interrupted event is undone by a replay from the last snapshot, so take one here.
+        run.snapshots = vec![run.head.clone()];
+    }
+    run.head.clone()
 }
 
 /// Returns the run to an earlier state, and forgets the records since then.

@@ -4,7 +4,7 @@ use super::Run;
 use crate::sim::Flight;
 use lightcone_base::sort::sort_by_key;
 use lightcone_trace::frame::Status;
-use lightcone_trace::{MessageId, NONE, NodeId, Record, RecordKind};
+use lightcone_trace::{Message, MessageId, MessageSelector, NONE, NodeId, Record, RecordKind};
 use std::ops::Range;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -68,6 +68,21 @@ impl Run {
                 .scenario
                 .setup
                 .is_holding_at(record.at_us.saturating_sub(1))
+    }
+
+    /// The message that an action means, if it has been sent.
+    pub fn selected_message(&self, which: MessageSelector) -> Option<MessageId> {
+        let trace = self.trace();
+        match which {
+            MessageSelector::Id(id) | MessageSelector::Copy(id, _) => {
+                (id < trace.message_count()).then_some(id)
+            }
+            MessageSelector::OnLink { from, to, n } => {
+                let is_meant =
+                    |message: &Message| (message.from, message.to, message.n) == (from, to, n);
+                (0..trace.message_count()).rfind(|id| is_meant(trace.message(*id)))
+            }
+        }
     }
 
     pub fn obstacle_for(&self, message: MessageInTransit) -> Option<Obstacle> {

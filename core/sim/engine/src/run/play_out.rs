@@ -139,6 +139,49 @@ impl Run {
         .end(&mut self.fork(), from_us)
     }
 
+    /// Whether the lab lists a message as routine, or the one that it answers.
+    fn is_routine_message(&self, id: MessageId) -> bool {
+        let trace = self.trace();
+        let diagram = &self.scenario().lab.spec().diagram;
+        let never_stops = |id| {
+            let facts = self.message_facts(id);
+            facts.is_background || diagram.routine.contains(&facts.kind)
+        };
+        let answers_routine = || {
+            let cause = trace.record(trace.record(trace.message(id).send).cause);
+            cause.message_id().is_some_and(never_stops)
+        };
+        never_stops(id)
+            || (diagram.routine_replies.contains(&self.message_kind(id)) && answers_routine())
+    }
+
+    /// Heartbeats, keep-alives and the like, which matter only through what they cause.
+    pub fn is_background(&self, id: RecordId) -> bool {
+        let trace = self.trace();
+        let record = self.trace().record(id);
+        let routine_timers = self.scenario().lab.spec().diagram.routine_timers;
+        match record.kind {
+            RecordKind::Link | RecordKind::Violation => true,
+            RecordKind::Drop if self.link_peer(record.cause).is_some() => true,
+            RecordKind::Receive | RecordKind::Drop => self.is_routine_message(record.message),
+            RecordKind::Send => record.sent_messages().all(|id| self.is_routine_message(id)),
+            RecordKind::Timeout
+                if self
+                    .timer_of(record)
+                    .is_some_and(|timer| routine_timers.contains(&timer)) =>
+            {
+                true
+            }
+            RecordKind::Timeout => {
+                let mut effects = (id + 1..trace.len())
+                    .take_while(|next| trace.record(*next).cause == id)
+                    .peekable();
+                effects.peek().is_some() && effects.all(|effect| self.is_background(effect))
+            }
+            _ => false,
+        }
+    }
+
     /// Returns whether the time was reached with at most `records_max` records in all.
     pub(super) fn seek_without_yielding(&mut self, at_us: u64, records_max: u32) -> bool {
         loop {
@@ -379,7 +422,7 @@ impl Lookahead<'_> {
     fn routine_period_us(&self, now_us: u64, delay_us_max: u64) -> Option<u64> {
         let world = self.run.cursor();
         let mut arriving = world.in_flight().filter(|flight| !world.is_down(flight.to));
-        if !arriving.all(|flight| self.is_routine_message(flight.message)) {
+        if !arriving.all(|flight| self.run.is_routine_message(flight.message)) {
             return None;
         }
         let timers = world
@@ -393,50 +436,6 @@ impl Lookahead<'_> {
             now_us,
             delay_us_max,
         )
-    }
-
-    /// Whether the lab lists a message as routine, or the one that it answers.
-    fn is_routine_message(&self, id: MessageId) -> bool {
-        let trace = self.run.trace();
-        let diagram = &self.run.scenario().lab.spec().diagram;
-        let never_stops = |id| {
-            let facts = self.run.message_facts(id);
-            facts.is_background || diagram.routine.contains(&facts.kind)
-        };
-        let answers_routine = || {
-            let cause = trace.record(trace.record(trace.message(id).send).cause);
-            cause.message_id().is_some_and(never_stops)
-        };
-        never_stops(id)
-            || (diagram.routine_replies.contains(&self.run.message_kind(id)) && answers_routine())
-    }
-
-    /// Heartbeats, keep-alives and the like, which matter only through what they cause.
-    fn is_background(&self, id: RecordId) -> bool {
-        let trace = self.run.trace();
-        let record = self.run.trace().record(id);
-        let routine_timers = self.run.scenario().lab.spec().diagram.routine_timers;
-        match record.kind {
-            RecordKind::Link | RecordKind::Violation => true,
-            RecordKind::Drop if self.run.link_peer(record.cause).is_some() => true,
-            RecordKind::Receive | RecordKind::Drop => self.is_routine_message(record.message),
-            RecordKind::Send => record.sent_messages().all(|id| self.is_routine_message(id)),
-            RecordKind::Timeout
-                if self
-                    .run
-                    .timer_of(record)
-                    .is_some_and(|timer| routine_timers.contains(&timer)) =>
-            {
-                true
-            }
-            RecordKind::Timeout => {
-                let mut effects = (id + 1..trace.len())
-                    .take_while(|next| trace.record(*next).cause == id)
-                    .peekable();
-                effects.peek().is_some() && effects.all(|effect| self.is_background(effect))
-            }
-            _ => false,
-        }
     }
 
     fn origin(&self, id: RecordId) -> Origin {
@@ -454,7 +453,7 @@ impl Lookahead<'_> {
     }
 
     fn add(&mut self, id: RecordId) {
-        if self.is_background(id) {
+        if self.run.is_background(id) {
             return;
         }
         let record = self.run.trace().record(id);
@@ -583,7 +582,7 @@ impl Lookahead<'_> {
             let same_origin =
                 below_retries.binary_search_by_key(&self.origin(id), |other| other.origin);
             if same_origin.is_ok()
-                && !self.is_background(id)
+                && !self.run.is_background(id)
                 && let Ok(index) = below_retries.binary_search(&&self.signature(id))
             {
                 let count = counts.entry(below_retries[index]).or_default();

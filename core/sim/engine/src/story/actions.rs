@@ -142,11 +142,15 @@ impl StepWriter<'_> {
             (RecordKind::Refused, _) => Some(self.describe_record(id).1),
             // Only a narrator that has read the run can name a message.
             (RecordKind::Act, Action::Message { which, surgery }) => {
+                let lateness = self.lateness(id);
                 let id = Some(self.find_message(*which)).filter(|&id| id != NONE)?;
                 let message = self.run.trace().message(id);
                 let [from, to] = [message.from, message.to].map(|node| self.name(node));
                 let subject = format!("A message from {from} to {to}");
                 Some(match surgery {
+                    _ if let Some((_, late)) = lateness => {
+                        format!("{subject} is delayed by {late}.")
+                    }
                     MessageChange::DeliverIn(us) => {
                         format!("{subject} now takes another {}.", format_ms(*us))
                     }
@@ -212,6 +216,13 @@ impl StepWriter<'_> {
                     format!("A new partition replaces the old one. {text}"),
                 )
             }
+            (RecordKind::Act, _) if let Some((message, late)) = self.lateness(id) => (
+                "Delay",
+                format!(
+                    "The network delays {} by {late}.",
+                    self.name_message(message)
+                ),
+            ),
             (_, Some(Detail::Act(action))) => self.describe_action(action),
             _ => (
                 "Loss",
@@ -427,15 +438,22 @@ impl StepWriter<'_> {
     }
 
     pub(super) fn find_message(&self, selector: MessageSelector) -> MessageId {
-        match selector {
-            MessageSelector::Id(id) | MessageSelector::Copy(id, _) => id,
-            MessageSelector::OnLink { from, to, n } => {
-                let mut messages = self.run.trace().messages.iter_from(0);
-                messages
-                    .position(|m| (m.from, m.to, m.n) == (from, to, n))
-                    .map_or(NONE, |id| id as MessageId)
-            }
-        }
+        self.run.selected_message(selector).unwrap_or(NONE)
+    }
+
+    /// How late a message arrives, if the action at a record has delayed it.
+    fn lateness(&self, id: RecordId) -> Option<(MessageId, String)> {
+        let Action::Message {
+            which,
+            surgery: MessageChange::DeliverIn(us),
+        } = self.run.action_of(id)?
+        else {
+            return None;
+        };
+        let trace = self.run.trace();
+        let message = self.run.selected_message(*which)?;
+        let late_us = (trace.record(id).at_us + us).saturating_sub(trace.message(message).due_us);
+        (late_us > 0).then(|| (message, format_ms(late_us)))
     }
 
     pub(super) fn message_noun(&self, id: MessageId) -> String {
