@@ -8,6 +8,7 @@
 
 mod arrows;
 mod clocks;
+mod columns;
 mod folds;
 mod marking;
 mod notes;
@@ -218,6 +219,9 @@ impl<'a> Content<'a> {
                     &mut mark.column,
                 ];
                 content.words.reword(texts.into_iter().flatten());
+            }
+            if view.has_columns() {
+                columns::join_simultaneous(trace, &mut content.marks);
             }
         }
         content

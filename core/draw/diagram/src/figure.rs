@@ -384,6 +384,7 @@ impl TextBelow {
 fn closes_story(run: &Run, index: &DiagramIndex, view: &DiagramView, story: &Story) -> bool {
     let scenario = run.scenario();
     let is_prepared = scenario.own_steps().is_empty()
+        && scenario.remarks().is_empty()
         && scenario.subtitle().is_none()
         && scenario.automatic_steps_from_us().is_none()
         && !scenario.effective_steps().is_empty();

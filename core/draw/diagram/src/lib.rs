@@ -58,9 +58,9 @@ pub use preset::FigurePreset;
 pub use scale::{AxisScale, StepHeading, Timeline};
 pub use selection::{
     DefaultView, DetailLevel, DetailRequest, FIT_TOLERANCE, FigureRequest, FigureSize, Framing,
-    Highlights, KeptLanes, KeyEvent, LaneChoice, LaneHeading, RecordFilter, ResolvedSteps, Rows,
-    RowsWindow, ScriptedSteps, StepRow, axis_range, default_view, figure_view, fit_figure,
-    fit_story_figure, landing_time_us, range_with_margins, step_at,
+    Highlights, KeptLanes, KeyEvent, LaneChoice, LaneHeading, RecordFilter, ResolvedSteps,
+    Rewriting, Rows, RowsWindow, ScriptedSteps, StepRow, axis_range, default_view, figure_view,
+    fit_figure, fit_story_figure, landing_time_us, range_with_margins,
 };
 pub use sheet::ImportedFigure;
 pub use sources::history::{

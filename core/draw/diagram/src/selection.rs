@@ -20,5 +20,5 @@ pub use filter::RecordFilter;
 pub use framing::{Framing, KeptLanes, LaneChoice};
 pub use highlights::Highlights;
 pub use rows::{LaneHeading, Rows, RowsWindow, StepRow};
-pub use steps::{KeyEvent, ResolvedSteps, ScriptedSteps, step_at};
+pub use steps::{KeyEvent, ResolvedSteps, Rewriting, ScriptedSteps};
 pub use time_range::axis_range;

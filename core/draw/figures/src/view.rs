@@ -331,7 +331,7 @@ impl View {
             }
             (Subject::Panel(view), _) => {
                 let panel = previous.panel().cloned();
-                view.previous = panel.map_or(Previous::Empty, Previous::Panel);
+                view.previous = panel.map(Box::new).map_or(Previous::Empty, Previous::Panel);
                 view.describe_marks()
             }
             _ => None,

@@ -1,12 +1,12 @@
-//! What a user has written about a run: its script, names, subtitle, sentences and labels. None of
-//! it affects the run.
+//! What a user has written about a run: its script, names, subtitle, sentences, remarks and
+//! labels. None of it affects the run.
 //!
 //! A [`Scenario`] cannot gain fields, so it keeps these among its steps, each under an event name
 //! that refers to no event. That way they reach every link, branch and figure that the scenario
 //! does.
 
 use crate::steps::read_nonempty_line;
-use crate::{Replacements, Scenario, Step, planned_action_json};
+use crate::{Remark, Replacements, Scenario, Step, planned_action_json};
 use lightcone_base::json::{InputError, JsonObject, JsonValue, ObjectReader, millis_text, quote};
 use lightcone_base::sort::map_of;
 use lightcone_spec::{TIME_US_MAX, read_node};
@@ -20,6 +20,7 @@ const LEADER_ACTIONS: &str = "leader_actions_at_ms";
 const NAMES: &str = "names";
 const EVENT_NAMES: &str = "event_names";
 const SENTENCES: &str = "sentences";
+const REMARKS: &str = "remarks";
 const LABELS: &str = "labels";
 const SCRIPT: &str = "script";
 const FAULTY_SCRIPT: &str = "faulty_script";
@@ -143,6 +144,20 @@ impl Scenario {
                 .into_iter()
                 .map(|(us, text)| (us.to_string(), text)),
         );
+    }
+
+    pub fn remarks(&self) -> Vec<Remark> {
+        let lines = self.annotation(REMARKS).unwrap_or_default().lines();
+        let read = |line| Remark::read(&JsonValue::parse(line).ok()?).ok();
+        lines.filter_map(read).collect()
+    }
+
+    /// Leaves out those that change nothing. Their texts must be within the limits of a [`Step`].
+    pub fn set_remarks(&mut self, mut remarks: Vec<Remark>) {
+        remarks
+            .retain(|remark| remark.has_text() || (remark.is_hidden && !remark.event.is_empty()));
+        let lines = Vec::from_iter(remarks.iter().map(Remark::json));
+        self.set_annotation(REMARKS, (!lines.is_empty()).then(|| lines.join("\n")));
     }
 
     /// The user's words for those of the steps and the diagram.
@@ -272,6 +287,10 @@ impl Scenario {
         if let Some(doc) = object.take(SENTENCES) {
             self.read_sentences(&doc)?;
         }
+        if let Some(doc) = object.take(REMARKS) {
+            let remarks: Result<_, _> = doc.list()?.iter().map(Remark::read).collect();
+            self.set_remarks(remarks?);
+        }
         if let Some(doc) = object.take(LABELS) {
             self.read_replacements(&doc)?;
         }
@@ -378,6 +397,9 @@ impl Scenario {
                     .end()
             };
             object.list(SENTENCES, self.sentences().into_iter().map(json));
+        }
+        if let Some(remarks) = self.annotation(REMARKS) {
+            object.list(REMARKS, remarks.lines().map(String::from));
         }
         if self.annotation(LABELS).is_some() {
             let json = |(old, new): &(String, String)| {

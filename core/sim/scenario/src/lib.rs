@@ -20,6 +20,7 @@ pub mod http;
 mod labs;
 mod local_messages;
 mod migrations;
+mod remarks;
 mod replacements;
 mod setup;
 mod sharing;
@@ -30,6 +31,7 @@ pub mod words;
 pub use actions::{ParseContext, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, read_action, read_id};
 pub use annotations::{EventKey, add_leader_action_time, check_name, leader_action_times_us};
 pub use labs::Labs;
+pub use remarks::Remark;
 pub use replacements::Replacements;
 pub use setup::{ONE_PER_CLASS, PROGRAM_KEY, TESTS_KEY};
 pub use sharing::{Audience, Shared};
@@ -204,12 +206,14 @@ impl Scenario {
 
     /// Whether the title is left over from a built-in scenario that has since been changed. Another
     /// seed counts too, since it may give another outcome.
-    ///
+    pub fn has_outdated_title(&self) -> bool {
+        self.has_builtin_title() && self.differs_from_namesakes(None)
+    }
+
     /// A user may choose the same title by chance. It is theirs if their script has it, or if the
     /// run does not stem from that scenario.
-    pub fn has_outdated_title(&self) -> bool {
+    pub fn has_builtin_title(&self) -> bool {
         self.last_script().is_none()
-            && self.differs_from_namesakes(None)
             && parsed_builtins(self.lab)
                 .iter()
                 .any(|(_, found)| found.title == self.title && self.stems_from(found))

@@ -38,6 +38,9 @@ impl Shared {
             for step in &mut shared.steps {
                 step.notes.clear();
             }
+            let mut remarks = shared.remarks();
+            remarks.iter_mut().for_each(|remark| remark.notes.clear());
+            shared.set_remarks(remarks);
         }
         Some(Shared(shared.to_json()))
     }
@@ -72,6 +75,7 @@ impl Scenario {
 
     pub fn has_speaker_notes(&self) -> bool {
         self.steps.iter().any(|step| !step.notes.is_empty())
+            || self.remarks().iter().any(|remark| !remark.notes.is_empty())
     }
 
     /// Whether its tests file says more than a replay needs.

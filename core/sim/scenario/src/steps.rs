@@ -59,7 +59,10 @@ impl Step {
     }
 }
 
-fn read_limited_text(doc: &JsonValue<'_>, chars_max: usize) -> Result<String, InputError> {
+pub(crate) fn read_limited_text(
+    doc: &JsonValue<'_>,
+    chars_max: usize,
+) -> Result<String, InputError> {
     let text = doc.string()?;
     if text.chars().count() > chars_max {
         return doc.error(format!("the text is longer than {chars_max} characters"));

@@ -1,14 +1,15 @@
 //! Finds a scenario's steps in its run.
 
 use crate::DiagramIndex;
-use crate::tooltips::describe_event;
 use lightcone_base::format::{pluralize, shorten};
 use lightcone_base::sort::sort_by_key;
-use lightcone_engine::Run;
-use lightcone_engine::event_ref::{EventRef, find_step_event};
+use lightcone_engine::event_ref::find_step_event;
 use lightcone_engine::story::Story;
-use lightcone_scenario::Step;
+use lightcone_engine::{Attribution, Run};
+use lightcone_scenario::{Remark, Step};
 use lightcone_trace::{Action, NodeId, RecordId, RecordKind};
+use std::cell::LazyCell;
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// A step and the record that it refers to.
@@ -16,12 +17,6 @@ use std::ops::Range;
 pub struct KeyEvent {
     pub id: RecordId,
     pub step: Step,
-}
-
-/// A step at an event, with a sentence that describes it.
-pub fn step_at(run: &Run, id: RecordId) -> Step {
-    let sentence = format!("{}.", describe_event(run, id).trim_end_matches('.'));
-    KeyEvent::automatic(id, &sentence).to_stored(run)
 }
 
 impl KeyEvent {
@@ -49,19 +44,6 @@ impl KeyEvent {
         let mut records = (self.id..trace.len())
             .take_while(|id| *id == self.id || trace.record(*id).cause == self.id);
         index.drawn_name(records.find(|id| trace.record(*id).kind.ticks())?)
-    }
-
-    /// The step as a scenario stores it.
-    pub fn to_stored(&self, run: &Run) -> Step {
-        if !self.is_automatic() {
-            return self.step.clone();
-        }
-        let says = shorten(&self.step.says, Step::TEXT_CHARS_MAX - 1);
-        Step {
-            event: EventRef::to_record(run, self.id).to_string(),
-            says,
-            ..self.step.clone()
-        }
     }
 
     /// Whether the event happens at a process, is a loss on the way to it, isolates it, or has an
@@ -108,24 +90,57 @@ pub struct ResolvedSteps {
     pub problems: Vec<String>,
 }
 
-/// The steps before the user's replacements, and which of them a script has rewritten.
+/// Who has written a step's sentence in place of the automatic or the author's one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Rewriting {
+    /// The script, for what happens at this time in µs.
+    Script(u64),
+    Remark,
+}
+
+/// The steps before the user's replacements, and what the user has said about them.
 #[non_exhaustive]
 pub struct ScriptedSteps {
     pub steps: ResolvedSteps,
-    /// The events of the automatic steps that have a sentence of the script.
-    pub rewritten: Vec<RecordId>,
+    /// By the steps' events.
+    pub rewritten: BTreeMap<RecordId, Rewriting>,
+    /// The event of each of the scenario's remarks, if the run has it.
+    pub remark_events: Vec<Option<RecordId>>,
 }
 
 impl ScriptedSteps {
     pub fn of(run: &Run, story: &Story) -> ScriptedSteps {
-        let mut steps = ResolvedSteps::before_sentences(run, story);
-        let mut rewritten = Vec::new();
+        let remarks = run.scenario().remarks();
+        let attribution = LazyCell::new(|| Attribution::of(run));
+        let remark_events =
+            Vec::from_iter(remarks.iter().map(|remark| attribution.event_of(remark)));
+        let attached = remarks.iter().zip(&remark_events);
+        let mut attached =
+            Vec::from_iter(attached.filter_map(|(remark, id)| Some(((*id)?, remark))));
+        // Notes go to the step that covers their event, which a sentence may have added.
+        sort_by_key(&mut attached, |(id, _)| *id);
+
+        let with_sentence = attached
+            .iter()
+            .filter(|(_, remark)| !remark.says.is_empty());
+        let breaks = Vec::from_iter(with_sentence.map(|(id, _)| *id));
+        let mut steps = ResolvedSteps::before_sentences(run, story, &breaks);
+        let mut rewritten = BTreeMap::new();
         for (at_us, text) in run.scenario().sentences() {
-            rewritten.extend(steps.replace_sentence(run, at_us, &text));
+            if let Some(id) = steps.replace_sentence(run, at_us, &text) {
+                rewritten.insert(id, Rewriting::Script(at_us));
+            }
+        }
+        rewritten.extend(breaks.into_iter().map(|id| (id, Rewriting::Remark)));
+
+        let mut steps = steps.with_violation(run);
+        for (id, remark) in attached {
+            steps.apply_remark(id, remark);
         }
         ScriptedSteps {
-            steps: steps.with_violation(run),
+            steps,
             rewritten,
+            remark_events,
         }
     }
 }
@@ -167,8 +182,9 @@ impl ResolvedSteps {
         ScriptedSteps::of(run, story).steps
     }
 
-    /// An author's steps and the story's, without the sentences of the script.
-    fn before_sentences(run: &Run, story: &Story) -> ResolvedSteps {
+    /// An author's steps and the story's, without the sentences of the script and the user. The latter
+    /// begin at the sorted records `breaks`.
+    fn before_sentences(run: &Run, story: &Story, breaks: &[RecordId]) -> ResolvedSteps {
         let mut resolved = ResolvedSteps::of(run);
         let from_us = if resolved.events.is_empty() {
             Some(0)
@@ -181,11 +197,11 @@ impl ResolvedSteps {
                 .events
                 .binary_search_by_key(&step.first, |event| event.id)
             {
-                // An author's step takes over from its event on.
-                let end = resolved
-                    .events
-                    .get(position)
-                    .map_or(step.end, |next| next.id - 1);
+                // An author's or the user's step takes over from its event on.
+                let authored = resolved.events.get(position).map(|next| next.id);
+                let remarked = breaks.get(breaks.partition_point(|id| *id <= step.first));
+                let next = authored.into_iter().chain(remarked.copied()).min();
+                let end = next.map_or(step.end, |next| next - 1);
                 let text = step.text_until(end);
                 if !text.is_empty() {
                     let mut event = KeyEvent::automatic(step.first, &text);
@@ -195,6 +211,43 @@ impl ResolvedSteps {
             }
         }
         resolved
+    }
+
+    fn apply_remark(&mut self, id: RecordId, remark: &Remark) {
+        let position = self.count_before(id);
+        let begins_step = self
+            .events
+            .get(position)
+            .is_some_and(|event| event.id == id);
+        if remark.is_hidden && begins_step {
+            self.events.remove(position);
+            return;
+        }
+        if !remark.says.is_empty() {
+            if !begins_step {
+                let mut added = KeyEvent::automatic(id, "");
+                added.step.event.clone_from(&remark.event);
+                self.events.insert(position, added);
+            }
+            let step = &mut self.events[position].step;
+            step.says.clone_from(&remark.says);
+            step.figure = true;
+        }
+
+        let covering = self.count_before(id + 1).saturating_sub(1);
+        if let Some(event) = self
+            .events
+            .get_mut(covering)
+            .filter(|_| !remark.notes.is_empty())
+        {
+            // Two steps with notes may have become one.
+            let notes = &mut event.step.notes;
+            if begins_step || notes.is_empty() {
+                notes.clone_from(&remark.notes);
+            } else {
+                *notes = format!("{notes}\n{}", remark.notes);
+            }
+        }
     }
 
     /// Gives a script's sentence to the step of the action at a time, or else to what happens

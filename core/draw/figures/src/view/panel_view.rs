@@ -15,7 +15,7 @@ use lightcone_trace::frame::Panel;
 pub(super) enum Previous {
     NotInSeries,
     Empty,
-    Panel(Panel),
+    Panel(Box<Panel>),
 }
 
 #[derive(Clone, Debug, PartialEq)]
