@@ -301,7 +301,10 @@ fn refusals_and_changes_of_the_network_give_their_details() {
     );
     for step in steps {
         assert_eq!(
-            find_step_event(&step.to_stored(&run).event, &run),
+            find_step_event(
+                &lightcone_engine::event_ref::EventRef::to_record(&run, step.id).to_string(),
+                &run
+            ),
             Ok(step.id)
         );
         assert_eq!(run.reasons(step.id).len(), 1);

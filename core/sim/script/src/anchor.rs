@@ -1,7 +1,7 @@
-//! Reads and writes `after w1 receive Deliver tea: crash w1`.
+//! Reads the start of a line that names an event, as in `when w1 receive Deliver tea: crash w1`.
 //!
-//! An event's id shifts whenever an edit adds an earlier event anywhere in the run. An *anchor*
-//! describes the event instead, and so keeps its meaning.
+//! An event's id and time shift whenever an edit changes what comes before it. An *anchor* describes
+//! the event instead, and so keeps its meaning.
 
 use crate::Result;
 use crate::cleanup;
@@ -9,29 +9,37 @@ use crate::parse::{Script, Statement};
 use crate::placement::Placement;
 use crate::schedule::schedule;
 use crate::suggestion::Suggestion;
-use crate::vocabulary::{Vocabulary, literal};
-use crate::words::{Dialect, Fragment, Word, find_keyword, join};
-use lightcone_engine::Run;
-use lightcone_trace::{ActionTime, NodeId, RecordId, RecordKind};
+use crate::vocabulary::{Vocabulary, literal, usage};
+use crate::words::{Dialect, Fragment, Word, find_keyword, span_of};
+use lightcone_engine::{EventPattern, Run};
+use lightcone_trace::{ActionTime, RecordId, RecordKind};
 use std::ops::Range;
 
 /// Records that are simulated to find an event.
 pub(crate) const RECORDS_MAX: u32 = 500_000;
-/// A longer payload would make the line hard to read.
-const PAYLOAD_CHARS_MAX: usize = 30;
+
+/// How a command follows its event.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Timing {
+    /// At once, outside the order of the lines. The event is counted from the start of the run.
+    After,
+    /// At once, before the other events of that instant.
+    AsSoonAs,
+    /// When that instant is over, and this much time has passed.
+    When { offset_us: u64 },
+}
 
 #[derive(Clone, Debug)]
 pub(crate) struct Anchor {
+    pub(crate) timing: Timing,
+    pub(crate) pattern: EventPattern,
     /// `None` for an event of the network.
     pub(crate) process: Option<Word>,
-    kind: RecordKind,
-    /// Each is the name or a payload of the event's message, or the id of its timer.
-    details: Vec<String>,
-    /// Which of the matching events is meant, counted from 1. Without it, the first is.
-    ordinal: Option<usize>,
-    /// As it was written.
-    text: String,
-    span: Range<usize>,
+    /// The processes after `from` and `to`.
+    pub(crate) peers: Vec<Word>,
+    /// The event as it was written.
+    pub(crate) text: String,
+    pub(crate) span: Range<usize>,
 }
 
 fn kind_named(word: &Word) -> Option<RecordKind> {
@@ -39,110 +47,128 @@ fn kind_named(word: &Word) -> Option<RecordKind> {
     RecordKind::ALL.into_iter().find(|kind| kind.name() == name)
 }
 
+/// Splits `after`, `when` or `as soon as` from the rest of a line.
+fn split_timing<'a>(line: Fragment<'a>, vocabulary: &Vocabulary) -> Option<(Timing, Fragment<'a>)> {
+    const AS_SOON_AS: &str = "as soon as ";
+    let (first, rest) = line.split_first();
+    if vocabulary.is_literal || vocabulary.find_exactly(first).is_some() {
+        return None;
+    }
+    let start = line.text.get(..AS_SOON_AS.len());
+    if start.is_some_and(|start| start.eq_ignore_ascii_case(AS_SOON_AS)) {
+        return Some((Timing::AsSoonAs, line.skip(AS_SOON_AS.len())));
+    }
+    match find_keyword(first, ["after", "when"])? {
+        "after" => Some((Timing::After, rest)),
+        _ => Some((Timing::When { offset_us: 0 }, rest)),
+    }
+}
+
 /// Splits an anchor from the rest of its line. `None` if the line has none.
 pub(crate) fn split<'a>(
     line: Fragment<'a>,
     vocabulary: &Vocabulary,
-) -> Option<(Anchor, Fragment<'a>)> {
-    let (first, rest) = line.split_first();
-    let is_keyword =
-        find_keyword(first, ["after"]).is_some() && vocabulary.find_exactly(first).is_none();
-    if !is_keyword || vocabulary.is_literal {
-        return None;
-    }
+) -> Result<Option<(Anchor, Fragment<'a>)>> {
+    let Some((mut timing, rest)) = split_timing(line, vocabulary) else {
+        return Ok(None);
+    };
     let mut quotes = cleanup::Quotes::default();
-    let colon = rest.text.find(|c| !quotes.cover(c) && c == ':')?;
-    let text = rest.text[..colon].trim_end();
-    let mut words = rest.with_text(text).words(Dialect::Script).ok()?;
+    let colon = rest.text.find(|c| !quotes.cover(c) && c == ':');
+    let event = rest.with_text(rest.text[..colon.unwrap_or(0)].trim_end());
+    let mut words = event.words(Dialect::Script).unwrap_or_default();
+    if let (Timing::When { offset_us }, [.., plus, time]) = (&mut timing, &words[..])
+        && plus.is("+")
+    {
+        *offset_us = time.time_us()?;
+        words.truncate(words.len() - 2);
+    }
 
-    let number = |word: &Word| word.text.strip_prefix('#')?.parse().ok().filter(|n| *n > 0);
-    let ordinal = words.last().and_then(number);
-    words.pop_if(|_| ordinal.is_some());
-    let (process, kind, details) = match &words[..] {
-        [kind, details @ ..] if kind_named(kind).is_some() && !vocabulary.is_process(kind) => {
-            (None, kind, details)
-        }
-        [process, kind, details @ ..] => (Some(process.clone()), kind, details),
-        _ => return None,
+    // A first word that is no kind of event is a process, even one that the run lacks. Its error
+    // comes later, when the run has its size.
+    let process = words
+        .first()
+        .filter(|word| kind_named(word).is_none() || vocabulary.is_process(word));
+    let id_of = |word: &Word| match vocabulary.find(&word.value()) {
+        Some(node) => Some(vocabulary.id(node).to_string()),
+        None => process
+            .filter(|first| first.span == word.span)
+            .map(Word::value),
     };
+    let (Some(mut pattern), Some(colon)) = (EventPattern::read(&words, &id_of, &kind_named), colon)
+    else {
+        return match timing {
+            // The line may be `after 57: …` or `After 2 s, …`.
+            Timing::After => Ok(None),
+            _ => rest.error(format!(
+                "expected an event, a colon and a command, as in: {}",
+                usage("when")
+            )),
+        };
+    };
+    pattern.counts_routine |= timing == Timing::After;
+
+    let peers = words
+        .windows(2)
+        .filter(|pair| pair[0].is("from") || pair[0].is("to"));
+    let span = span_of(&words);
     let anchor = Anchor {
-        process,
-        kind: kind_named(kind)?,
-        details: details.iter().map(Word::whole_value).collect(),
-        ordinal,
-        text: text.into(),
-        span: rest.with_text(text).span(),
+        timing,
+        pattern,
+        process: process.cloned(),
+        peers: peers.map(|pair| pair[1].clone()).collect(),
+        text: event.text[..span.end - event.offset].into(),
+        span,
     };
-    Some((anchor, rest.skip(colon + 1)))
+    Ok(Some((anchor, rest.skip(colon + 1))))
 }
 
-/// The name and the payloads of a record's message, or else the id of its timer.
-fn details_of(run: &Run, id: RecordId) -> Vec<String> {
-    let record = run.trace().record(id);
-    match record.message_id() {
-        Some(message) => {
-            let name = run.message_name(message).to_string();
-            [vec![name], run.message_payloads(message)].concat()
-        }
-        None => Vec::from_iter(run.timer_of(record).map(String::from)),
-    }
-}
-
-fn matches<'a>(
-    run: &'a Run,
-    node: Option<NodeId>,
-    kind: RecordKind,
-    details: &'a [String],
-) -> impl Iterator<Item = RecordId> + 'a {
-    run.trace().ids_of(kind).filter(move |&id| {
-        run.trace().record(id).node_id() == node && {
-            let own = details_of(run, id);
-            details.iter().all(|detail| own.contains(detail))
-        }
+/// A pattern with the user's names for the processes.
+pub(crate) fn write_pattern(run: &Run, pattern: &EventPattern) -> String {
+    pattern.write(&|id| {
+        let node = run.names().iter().position(|other| other == id);
+        literal(node.map_or(id, |node| &run.display_names()[node]))
     })
-}
-
-/// No keyword has a meaning after the event's kind, so a name such as `Deliver` needs no quotes.
-fn as_word(detail: &str) -> String {
-    if !detail.is_empty() && detail.chars().all(char::is_alphanumeric) {
-        detail.into()
-    } else {
-        literal(detail)
-    }
 }
 
 /// The words between `after` and the colon for one of the run's records.
 pub(crate) fn describe(run: &Run, id: RecordId) -> String {
-    let record = run.trace().record(id);
-    let node = record.node_id();
-    let mut details = details_of(run, id);
-    details.truncate(2);
-    details.retain(|detail| detail.chars().count() <= PAYLOAD_CHARS_MAX);
-    let earlier = matches(run, node, record.kind, &details).take_while(|other| *other < id);
-    let ordinal = earlier.count() + 1;
-
-    let process = node.map(|node| literal(&run.display_names()[usize::from(node)]));
-    let words = process
-        .into_iter()
-        .chain([record.kind.name().to_string()])
-        .chain(details.iter().map(|detail| as_word(detail)))
-        .chain((ordinal > 1).then(|| format!("#{ordinal}")));
-    join(words, " ")
+    let mut pattern = EventPattern::of(run, id, None, 0..0);
+    pattern.counts_routine = true;
+    let earlier = run
+        .trace()
+        .ids_of(pattern.kind)
+        .take_while(|other| *other < id);
+    pattern.ordinal = earlier.filter(|other| pattern.fits(run, *other)).count() + 1;
+    // `after` counts all events without being told to.
+    pattern.counts_routine = false;
+    write_pattern(run, &pattern)
 }
 
-/// Gives each statement with an anchor its event's id. One whose event never happens is left out,
+fn after_anchor(statement: &Statement) -> Option<&Anchor> {
+    statement
+        .anchor
+        .as_ref()
+        .filter(|anchor| anchor.timing == Timing::After)
+}
+
+/// Gives each statement with `after` its event's id. One whose event never happens is left out,
 /// with a note.
 pub(crate) fn resolve(script: &mut Script) -> Result<()> {
-    if script.statements.iter().all(|one| one.anchor.is_none()) {
+    if script
+        .statements
+        .iter()
+        .all(|one| after_anchor(one).is_none())
+    {
         return Ok(());
     }
     let written = std::mem::take(&mut script.statements);
     let mut anchors = Vec::new();
     for (index, statement) in written.iter().enumerate() {
-        if let Some(anchor) = &statement.anchor {
-            let process = anchor.process.as_ref();
-            let node = process.map(|word| script.vocabulary.process(word));
-            anchors.push((index, anchor, node.transpose()?));
+        if let Some(anchor) = after_anchor(statement) {
+            if let Some(process) = &anchor.process {
+                script.vocabulary.process(process)?;
+            }
+            anchors.push((index, anchor));
         }
     }
 
@@ -155,11 +181,14 @@ pub(crate) fn resolve(script: &mut Script) -> Result<()> {
             break;
         };
         let before = ids.clone();
-        for &(index, anchor, node) in &anchors {
-            let events = || matches(&run, node, anchor.kind, &anchor.details);
-            ids[index] = events().nth(anchor.ordinal.unwrap_or(1) - 1);
+        for &(index, anchor) in &anchors {
+            let events = || {
+                let candidates = run.trace().ids_of(anchor.pattern.kind);
+                candidates.filter(|id| anchor.pattern.fits(&run, *id))
+            };
+            ids[index] = events().nth(anchor.pattern.ordinal - 1);
             // Only the first round has the events that these actions prevent.
-            if round == 0 && anchor.ordinal.is_none() && !written[index].is_simultaneous {
+            if round == 0 && !anchor.text.contains('#') && !written[index].is_simultaneous {
                 let times_us = Vec::from_iter(events().map(|id| run.trace().record(id).at_us));
                 let line = written[index].first_word().line;
                 let suggestion = suggest_later_event(anchor, line, &times_us, &placements);
@@ -172,7 +201,7 @@ pub(crate) fn resolve(script: &mut Script) -> Result<()> {
     }
 
     script.statements = with_ids(&written, &ids);
-    for (index, Anchor { text, .. }, _) in anchors {
+    for (index, Anchor { text, .. }) in anchors {
         if ids[index].is_none() && !written[index].is_simultaneous {
             let line = written[index].first_word().line;
             script.notes.push(format!(
@@ -215,7 +244,7 @@ fn suggest_later_event(
 fn with_ids(written: &[Statement], ids: &[Option<RecordId>]) -> Vec<Statement> {
     let mut statements = Vec::new();
     for (statement, id) in written.iter().zip(ids) {
-        if statement.anchor.is_none() || id.is_some() {
+        if after_anchor(statement).is_none() || id.is_some() {
             statements.push(Statement {
                 time: id.map(ActionTime::After).or(statement.time),
                 ..statement.clone()

@@ -1,19 +1,22 @@
 //! Reads one command. For one that stands for an action, it replaces the user's names and
 //! spellings, and passes the words to the grammar in [`console`].
 
+use crate::anchor::{Anchor, Timing};
 use crate::cleanup::is_right_arrow;
-use crate::messages::{MessageFate, MessageQuery};
+use crate::messages::{MessageEdit, MessageFate, MessageQuery};
 use crate::migrations::Edition;
 use crate::names::{check_arguments, is_doubtful};
 use crate::phrases::rephrase;
 use crate::vocabulary::{MESSAGE_VERBS, VERBS, Vocabulary, command_keywords, literal, usage};
-use crate::words::{Word, cite, find_meaning, implied, is_any, join, join_words};
+use crate::words::{
+    Dialect, Fragment, Word, cite, find_meaning, implied, is_any, join, join_words,
+};
 use crate::{Result, ScriptError};
 use lightcone_base::json::{JsonValue, list, quote};
 use lightcone_scenario::console::{self, Keyword};
 use lightcone_scenario::http;
 use lightcone_spec::{LinkChange, Operation, Param, ParamType, Value};
-use lightcone_trace::{Action, NodeId};
+use lightcone_trace::{Action, NodeId, RecordKind};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Verb {
@@ -26,6 +29,8 @@ pub(crate) enum Verb {
     /// `None` for an operation that the lab does not list.
     Request(Option<&'static Operation>),
     Message(MessageFate),
+    /// Of the message that the line's event sends.
+    Edit(MessageEdit),
     Http,
     Json,
 }
@@ -88,6 +93,8 @@ pub(crate) enum Effect {
     Hold(bool),
     /// The shortest and the longest time.
     Wait(Option<(u64, u64)>),
+    /// Until only the retries of queued clients remain.
+    WaitUntilIdle,
     Until(u64),
 }
 
@@ -182,6 +189,25 @@ impl Command {
             return Command::rephrased(&words, vocabulary);
         }
         command
+    }
+
+    /// Reads `drop it` and the like after an anchor. `None` for any other command.
+    pub(crate) fn message_edit(text: Fragment<'_>, anchor: &Anchor) -> Result<Option<Command>> {
+        let words = crate::cleanup::words(text, Dialect::Script).unwrap_or_default();
+        let Some(edit) = MessageEdit::read(&words)?.filter(|_| anchor.timing != Timing::After)
+        else {
+            return Ok(None);
+        };
+        if anchor.pattern.kind != RecordKind::Send {
+            return words[1].error("“it” needs a message, as in: when P1 send tea to P2: drop it");
+        }
+        Ok(Some(Command {
+            verb: Verb::Edit(edit),
+            words,
+            event_name: None,
+            receivers: Vec::new(),
+            is_curl: false,
+        }))
     }
 
     /// The words are a method, a process, a path and perhaps a body.
@@ -422,6 +448,9 @@ impl Command {
             (Verb::Hold, []) => Effect::Hold(true),
             (Verb::Continue, []) => Effect::Hold(false),
             (Verb::Wait, []) => Effect::Wait(None),
+            (Verb::Wait, [word]) if word.is("idle") => Effect::WaitUntilIdle,
+            // Its message is not known yet.
+            (Verb::Edit(_), _) => Effect::Actions(Vec::new()),
             (Verb::Wait, [time]) => Effect::Wait(Some(read_wait_us(time)?)),
             (Verb::Until, [time]) => Effect::Until(time.time_us()?),
             (Verb::Delay, [a, b, delay]) => {

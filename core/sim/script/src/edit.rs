@@ -1,14 +1,21 @@
 //! Changes a script for a user who clicks, and keeps the rest of the text as it was written.
 
+mod causes;
 mod commands;
+mod comparison;
+mod draft;
+mod drawing;
+mod editor;
 mod names;
 mod rows;
+mod texts;
 
-pub use commands::{
-    EditedScript, Insertion, compile_possible, insert, remove, with_changed_actions,
-};
+pub use commands::Insertion;
+pub use drawing::DrawnAction;
+pub use editor::{EditedScript, Editor};
 pub use names::{rename_event, rename_process};
-pub use rows::with_rows_of;
+use rows::with_rows_of;
+pub use texts::with_sentence;
 
 use crate::migrations::unaffected_script;
 use crate::parse::Script;
@@ -151,6 +158,11 @@ pub fn recompile(labs: Labs, scenario: Scenario) -> Result<Scenario> {
         return Ok(scenario);
     }
     Ok(compile_current(labs, &scenario)?.scenario)
+}
+
+/// The script without its title, which belongs to the example that it was.
+pub fn without_title(script: &CompiledScript) -> Result<CompiledScript> {
+    script.compile_edit(&set_header_line(script.text(), "title", ""))
 }
 
 fn in_order(scenario: &Scenario) -> Vec<&PlannedAction> {

@@ -45,7 +45,9 @@ pub use complete::{common_commands, complete};
 pub use correction::{Correction, correct};
 pub use detect::{is_program_file, is_script, lab_id, lab_id_or_default, title};
 pub use highlight::{Token, TokenKind, highlight};
-pub use messages::{MessageFate, describe_message, describe_obstacle, message_command};
+pub use messages::{
+    MessageEdit, MessageFate, describe_message, describe_obstacle, message_command,
+};
 pub use migrations::{compile_edition, upgrade_experiment};
 pub use placement::Placement;
 pub use print::{action_command, leader_command, print};
@@ -118,8 +120,8 @@ pub struct CompiledScript {
     suggestions: Vec<Suggestion>,
     labs: Labs,
     ending: schedule::Ending,
-    /// How long the last command keeps the run busy, if the run then only waits for a queued client.
-    busy_ms: Option<u64>,
+    /// Whether the run goes on after its last command only because a queued client asks again.
+    ends_in_retries: bool,
     lookaheads: Vec<schedule::Lookahead>,
 }
 
@@ -142,7 +144,7 @@ impl CompiledScript {
 /// Compiles a script, or a text in one of the other notations.
 ///
 /// `previous` is the run that the text was written for. It provides what a script cannot say: a
-/// user's program, and steps.
+/// user's program, steps and remarks.
 #[split_point("script")]
 pub fn compile(labs: Labs, text: &str, previous: Option<&Scenario>) -> Result<CompiledScript> {
     notation::compile(labs, text, previous).unwrap_or_else(|| compile_script(labs, text, previous))
@@ -163,6 +165,7 @@ fn compile_reusing(
         .map_err(|error| curl::routes::with_examples(error, labs, text))?;
     if let Some(previous) = previous.filter(|previous| previous.lab == compiled.scenario.lab) {
         compiled.scenario.set_own_steps(previous.own_steps());
+        compiled.scenario.set_remarks(previous.remarks());
         compiled
             .scenario
             .set_automatic_steps_from_us(previous.automatic_steps_from_us());

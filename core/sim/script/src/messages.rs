@@ -1,13 +1,16 @@
 //! Finds the message in transit that a line means, and words for one that the user has picked.
 
 use crate::vocabulary::literal;
-use crate::words::Word;
-use lightcone_base::format::shorten;
+use crate::words::{Word, find_keyword};
+use lightcone_base::format::{format_ms, shorten};
+use lightcone_base::json::millis_text;
 use lightcone_engine::{MessageInTransit, Obstacle, Run};
 use lightcone_protocol::episodes::join_with_and;
+use lightcone_spec::DELAY_US_MIN;
 use lightcone_trace::frame::Status;
-use lightcone_trace::{MessageId, MessageSelector, NodeId};
+use lightcone_trace::{MessageChange, MessageId, MessageSelector, NodeId};
 use std::collections::BTreeMap;
+use std::fmt;
 use std::ops::Range;
 
 /// An error lists this many messages, and counts the rest.
@@ -19,6 +22,74 @@ const PAYLOAD_CHARS_MAX: usize = 30;
 pub enum MessageFate {
     Receive,
     Lose,
+}
+
+/// What becomes of the message in a line such as `when P1 send tea to P2: drop it`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MessageEdit {
+    Drop,
+    Duplicate,
+    /// It arrives this many µs later than it would have.
+    DelayBy(u64),
+    /// It arrives this many µs from now.
+    DeliverIn(u64),
+}
+
+impl MessageEdit {
+    /// `None` if the words are another command.
+    pub(crate) fn read(words: &[Word]) -> crate::Result<Option<MessageEdit>> {
+        let [verb, it, rest @ ..] = words else {
+            return Ok(None);
+        };
+        let verb = find_keyword(&verb.text, ["drop", "duplicate", "delay", "deliver"]);
+        let time_us = |time: &Word| crate::Result::Ok(time.time_us()?.max(DELAY_US_MIN));
+        Ok(Some(match (verb.filter(|_| it.is("it")), rest) {
+            (None, _) => return Ok(None),
+            (Some("drop"), []) => MessageEdit::Drop,
+            (Some("duplicate"), []) => MessageEdit::Duplicate,
+            (Some("delay"), [by, time]) if by.is("by") => MessageEdit::DelayBy(time_us(time)?),
+            (Some("deliver"), [word, time]) if word.is("in") => {
+                MessageEdit::DeliverIn(time_us(time)?)
+            }
+            _ => {
+                return it
+                    .error("expected drop it, duplicate it, delay it by 50 or deliver it in 50");
+            }
+        }))
+    }
+
+    /// What people read, such as `drop tea to P2`.
+    pub fn label(self, run: &Run, id: MessageId) -> String {
+        let receiver = name(run, run.trace().message(id).to);
+        let message = format!("{} to {receiver}", describe_message(run, id));
+        match self {
+            MessageEdit::Drop => format!("drop {message}"),
+            MessageEdit::Duplicate => format!("duplicate {message}"),
+            MessageEdit::DelayBy(us) => format!("delay {message} by {}", format_ms(us)),
+            MessageEdit::DeliverIn(us) => format!("deliver {message} in {}", format_ms(us)),
+        }
+    }
+}
+
+impl From<MessageChange> for MessageEdit {
+    fn from(change: MessageChange) -> MessageEdit {
+        match change {
+            MessageChange::Drop => MessageEdit::Drop,
+            MessageChange::Duplicate => MessageEdit::Duplicate,
+            MessageChange::DeliverIn(us) => MessageEdit::DeliverIn(us),
+        }
+    }
+}
+
+impl fmt::Display for MessageEdit {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            MessageEdit::Drop => write!(f, "drop it"),
+            MessageEdit::Duplicate => write!(f, "duplicate it"),
+            MessageEdit::DelayBy(us) => write!(f, "delay it by {}", millis_text(*us)),
+            MessageEdit::DeliverIn(us) => write!(f, "deliver it in {}", millis_text(*us)),
+        }
+    }
 }
 
 /// What a `receive` or `lose` line says about its message.

@@ -335,6 +335,7 @@ pub(crate) fn find_late_interruption(script: &Script) -> Option<String> {
             && matches!(name(next), "ack" | "nack" | "crash")
             && process(consume) == process(next)
             && next.time.is_none()
+            && next.anchor.is_none()
             && !next.is_simultaneous
     };
     let mut pairs = statements

@@ -11,6 +11,7 @@ use crate::http;
 use crate::migrations::Edition;
 use crate::names;
 use crate::phrases::{OPENING_WORDS, split_instant, split_sequence};
+use crate::placement::Kind;
 use crate::rows::{Rows, is_row_verb};
 use crate::source::{Line, LineKind, body, lines, with_keyword};
 use crate::suggestion::{self, Suggestion};
@@ -31,7 +32,7 @@ pub(crate) struct Statement {
     pub(crate) command: Command,
     /// From `at` or `after`.
     pub(crate) time: Option<ActionTime>,
-    /// The event that `after` describes. Once the script is parsed, `time` has its id.
+    /// The event that the line follows. For `after`, `time` has its id once the script is parsed.
     pub(crate) anchor: Option<Anchor>,
     /// Whether it follows `&`.
     pub(crate) is_simultaneous: bool,
@@ -71,6 +72,23 @@ impl Statement {
 
     pub(crate) fn first_word(&self) -> &Word {
         &self.command.words[0]
+    }
+
+    pub(crate) fn kind(&self) -> Kind {
+        let has_time = self
+            .command
+            .words
+            .get(1)
+            .is_some_and(|word| !word.is("idle"));
+        match self.command.verb {
+            Verb::Wait if has_time => Kind::TimedWait,
+            Verb::Wait => Kind::Wait,
+            Verb::Until => Kind::Until,
+            verb if verb.changes_message() || matches!(verb, Verb::Edit(_)) => Kind::MessageChange,
+            _ if self.is_in_row => Kind::Row,
+            _ if matches!(self.time, Some(ActionTime::After(_))) => Kind::After,
+            _ => Kind::Command,
+        }
     }
 
     pub(crate) fn has_role(&self, vocabulary: &Vocabulary) -> bool {
@@ -234,8 +252,10 @@ impl Script {
 
     /// Adds a statement from a line that is not a row.
     fn add_command(&mut self, mut statement: Statement, line: &Line<'_>) -> Result<()> {
+        let can_share_time =
+            |last: &&Statement| !last.is_in_row && !matches!(last.command.verb, Verb::Edit(_));
         if statement.is_simultaneous {
-            let Some(last) = self.statements.last().filter(|last| !last.is_in_row) else {
+            let Some(last) = self.statements.last().filter(can_share_time) else {
                 return line
                     .whole
                     .error("there is no command above whose time this one could share");
@@ -532,8 +552,11 @@ pub(crate) fn read_statements(
     line: Fragment<'_>,
     vocabulary: &Vocabulary,
 ) -> Result<Vec<Statement>> {
-    if let Some((anchor, rest)) = anchor::split(line, vocabulary) {
-        let mut statements = read_statements(rest, vocabulary)?;
+    if let Some((anchor, rest)) = anchor::split(line, vocabulary)? {
+        let mut statements = match Command::message_edit(rest, &anchor)? {
+            Some(command) => vec![Statement::of(command)],
+            None => read_statements(rest, vocabulary)?,
+        };
         let Some(first) = statements.first_mut() else {
             return rest.error("expected a command");
         };

@@ -1,7 +1,12 @@
 //! Connects the commands of a script with the events of its run.
 
-use lightcone_engine::Run;
-use lightcone_trace::{Action, ActionTime, MessageChange, MessageId, RecordId, RecordKind};
+use crate::CompiledScript;
+use crate::anchor::{Anchor, Timing};
+use crate::messages::MessageEdit;
+use lightcone_engine::{EventPattern, Run};
+use lightcone_trace::{
+    Action, ActionTime, MessageChange, MessageId, MessageSelector, RecordId, RecordKind,
+};
 use std::ops::Range;
 
 /// What a command did.
@@ -11,6 +16,75 @@ pub(crate) enum Outcome {
     /// A message arrived or was lost.
     Message(MessageId),
     Nothing,
+}
+
+/// What a command means for the lines around it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Kind {
+    /// One in the order of the lines, or with `at`.
+    Command,
+    /// An event of a row.
+    Row,
+    /// A command with `after`, which may stand anywhere.
+    After,
+    /// A drop, a duplicate or a new time of arrival.
+    MessageChange,
+    /// A wait for the run to play out.
+    Wait,
+    TimedWait,
+    Until,
+}
+
+impl Kind {
+    /// Whether `when` in a later line looks for its event from this command on.
+    pub(crate) fn begins_scope(self) -> bool {
+        matches!(self, Kind::Command | Kind::Row)
+    }
+}
+
+/// The event that a line with `when` or `as soon as` waits for.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Trigger {
+    pub(crate) timing: Timing,
+    pub(crate) pattern: EventPattern,
+    /// The bytes that describe the event.
+    pub(crate) span: Range<usize>,
+    /// The time from which events count.
+    pub(crate) scope_us: u64,
+    /// Whether the command has started without its event.
+    pub(crate) is_missed: bool,
+}
+
+impl Trigger {
+    pub(crate) fn new(anchor: &Anchor, scope_us: u64) -> Trigger {
+        Trigger {
+            timing: anchor.timing,
+            pattern: anchor.pattern.clone(),
+            span: anchor.span.clone(),
+            scope_us,
+            is_missed: false,
+        }
+    }
+
+    pub(crate) fn offset_us(&self) -> u64 {
+        match self.timing {
+            Timing::When { offset_us } => offset_us,
+            Timing::After | Timing::AsSoonAs => 0,
+        }
+    }
+
+    pub(crate) fn scope(&self, run: &Run) -> Range<RecordId> {
+        run.trace().first_at(self.scope_us)..run.trace().len()
+    }
+
+    pub(crate) fn find(&self, run: &Run) -> Option<RecordId> {
+        self.pattern.find(run, self.scope(run))
+    }
+
+    /// The event that the command has followed.
+    pub(crate) fn event(&self, run: &Run) -> Option<RecordId> {
+        self.find(run).filter(|_| !self.is_missed)
+    }
 }
 
 /// A command's place in the text and in the run.
@@ -27,6 +101,42 @@ pub struct Placement {
     pub(crate) outcome: Outcome,
     /// How many equal commands come before it at this time.
     pub(crate) repetition: usize,
+    pub(crate) kind: Kind,
+    pub(crate) trigger: Option<Trigger>,
+    /// What the line says about its message, if it says “it”.
+    pub(crate) edit: Option<MessageEdit>,
+    /// Whether it follows `&`.
+    pub(crate) is_simultaneous: bool,
+    /// See [`crate::parse::Statement::is_timely`].
+    pub(crate) is_timely: bool,
+}
+
+impl CompiledScript {
+    /// The action that one could start together with, or change places with.
+    pub fn previous_command(&self, command: &Placement) -> Option<&Placement> {
+        let mut above = self
+            .placements
+            .iter()
+            .filter(|p| p.span.start < command.span.start);
+        let previous = above.rfind(|placement| placement.begins_scope())?;
+        let is_plain =
+            |placement: &Placement| placement.kind == Kind::Command && placement.has_action();
+        (is_plain(command) && is_plain(previous)).then_some(previous)
+    }
+
+    /// What people read for a command, such as `drop tea to P2`.
+    pub fn label(&self, command: &Placement, run: &Run) -> String {
+        let names = run.display_names();
+        match (
+            command.message(run),
+            command.message_edit(),
+            command.action(),
+        ) {
+            (Some(id), Some(edit), _) => edit.label(run, id),
+            (_, _, Some(action)) => action.plain_label(names, &|id| id.to_string()),
+            _ => self.text()[command.span.clone()].into(),
+        }
+    }
 }
 
 impl Placement {
@@ -41,6 +151,54 @@ impl Placement {
     /// False for commands such as `wait` and `hold`.
     pub fn has_action(&self) -> bool {
         self.outcome != Outcome::Nothing
+    }
+
+    pub fn action(&self) -> Option<&Action> {
+        match &self.outcome {
+            Outcome::Action(action) => Some(action),
+            Outcome::Message(_) | Outcome::Nothing => None,
+        }
+    }
+
+    /// Whether it is an event of a row, which has no time of its own.
+    pub fn is_in_row(&self) -> bool {
+        self.kind == Kind::Row
+    }
+
+    pub(crate) fn begins_scope(&self) -> bool {
+        self.kind.begins_scope()
+    }
+
+    pub(crate) fn is_pause(&self) -> bool {
+        matches!(self.kind, Kind::Wait | Kind::TimedWait | Kind::Until)
+    }
+
+    /// The event that the command waited for, if its line names one with `when` or `as soon as`.
+    pub fn cause(&self, run: &Run) -> Option<RecordId> {
+        self.trigger.as_ref()?.event(run)
+    }
+
+    /// The message that the command delivers, loses or changes.
+    pub fn message(&self, run: &Run) -> Option<MessageId> {
+        match self.outcome {
+            Outcome::Message(id) => Some(id),
+            Outcome::Action(Action::Message { which, .. }) if self.refusal(run).is_none() => {
+                run.selected_message(which)
+            }
+            _ => None,
+        }
+    }
+
+    /// The command as a line with “it” would say it. Such a line cannot mean one copy of a message.
+    pub(crate) fn message_edit(&self) -> Option<MessageEdit> {
+        match self.action()? {
+            Action::Message {
+                which: MessageSelector::Copy(..),
+                ..
+            } => None,
+            Action::Message { surgery, .. } => self.edit.or(Some((*surgery).into())),
+            _ => None,
+        }
     }
 
     /// The first record that the command wrote, if the run has got there.
@@ -95,10 +253,10 @@ impl Placement {
                 (
                     Action::Message {
                         surgery: MessageChange::Drop,
-                        ..
+                        which,
                     },
                     RecordKind::Drop,
-                ) => true,
+                ) => record.message_id() == run.selected_message(*which),
                 _ => run.action_of(id) == Some(action),
             },
             Outcome::Nothing => false,

@@ -12,9 +12,11 @@
 mod memo;
 mod perform;
 mod senders;
+mod triggers;
 
 pub(crate) use memo::Lookahead;
 
+use crate::anchor::{Anchor, Timing};
 use crate::command::{Effect, Verb};
 use crate::migrations::Edition;
 use crate::parse::{Script, Statement};
@@ -27,7 +29,7 @@ use lightcone_engine::{Run, ScenarioBuilder, WaitReason};
 use lightcone_scenario::console::Keyword;
 use lightcone_scenario::{EventKey, Scenario};
 use lightcone_spec::{Fields, Meaning, TIME_US_MAX};
-use lightcone_trace::{ActionTime, NodeId};
+use lightcone_trace::{ActionTime, MessageId, NodeId};
 use std::collections::{BTreeMap, VecDeque};
 
 /// The time from one line to the next while messages are held.
@@ -89,6 +91,12 @@ struct Scheduler<'a> {
     load_until_us: u64,
     /// The `at` lines that have not been performed yet, each with its time in µs, sorted by time.
     agenda: VecDeque<(u64, Instant<'a>)>,
+    /// When the last command above the current line starts. See [`triggers`].
+    scope_us: u64,
+    /// The changes to messages that have not been sent yet, in the order of their lines.
+    pending: Vec<triggers::PendingChange<'a>>,
+    /// When the messages that such lines have changed arrive.
+    arrivals_us: BTreeMap<MessageId, u64>,
     /// The end of the run, if an `until` line has set it.
     until_us: Option<u64>,
     /// Whether `until` stands below commands. Further commands then continue the run.
@@ -184,6 +192,10 @@ fn add_statements<'a>(
     // statement may refer to a record's id or settle the run.
     let needs_checks = |statement: &Statement| {
         matches!(statement.time, Some(ActionTime::After(_)))
+            || statement
+                .anchor
+                .as_ref()
+                .is_some_and(|anchor| anchor.timing == Timing::AsSoonAs)
             || matches!(
                 statement.command.verb,
                 Verb::Action(Keyword::Settle) | Verb::Json
@@ -202,6 +214,9 @@ fn add_statements<'a>(
         busy_until_us: 0,
         load_until_us: 0,
         agenda: agenda.into(),
+        scope_us: 0,
+        pending: Vec::new(),
+        arrivals_us: BTreeMap::new(),
         until_us: None,
         is_end_provisional: false,
         current: Fragment::of("").to_word(),
@@ -247,10 +262,21 @@ impl<'a> Scheduler<'a> {
     }
 
     fn add(&mut self, instant: Instant<'a>) -> Result<()> {
-        match instant[0].time {
+        let statement = &instant[0];
+        if let (Verb::Edit(edit), Some(anchor)) = (statement.command.verb, &statement.anchor) {
+            let trigger = self.trigger(anchor)?;
+            self.pending.push(triggers::PendingChange {
+                statement,
+                trigger,
+                edit,
+            });
+            return Ok(());
+        }
+        match statement.time {
             // The instant is in the agenda already. It only affects when later lines start.
             Some(ActionTime::At(us)) => {
                 self.busy_until_us = self.busy_until_us.max(us);
+                self.begin_scope(instant, us);
                 if self.is_end_provisional && self.until_us.is_some_and(|until_us| until_us <= us) {
                     self.until_us = None;
                 }
@@ -263,6 +289,7 @@ impl<'a> Scheduler<'a> {
             Some(time) => instant
                 .iter()
                 .try_for_each(|statement| self.perform(statement, time)),
+            None if let Some(anchor) = &statement.anchor => self.add_after_event(instant, anchor),
             None if instant.len() == 1
                 && matches!(instant[0].command.verb, Verb::Wait | Verb::Until) =>
             {
@@ -270,6 +297,56 @@ impl<'a> Scheduler<'a> {
             }
             None => self.add_in_sequence(instant),
         }
+    }
+
+    fn begin_scope(&mut self, instant: Instant<'_>, at_us: u64) {
+        if instant
+            .iter()
+            .any(|statement| statement.kind().begins_scope())
+        {
+            self.scope_us = self.scope_us.max(at_us);
+        }
+    }
+
+    /// Adds a line with `when` or `as soon as`. Without its event, it is an ordinary line.
+    fn add_after_event(&mut self, instant: Instant<'a>, anchor: &Anchor) -> Result<()> {
+        let statement = &instant[0];
+        let mut trigger = self.trigger(anchor)?;
+        if self.is_end_provisional {
+            self.until_us = None;
+        }
+        if let Some((time, at_us)) = self.await_event(&trigger)? {
+            self.perform_agenda_before(at_us, statement.number)?;
+            if let ActionTime::After(_) = time {
+                self.now_us = at_us;
+                instant
+                    .iter()
+                    .try_for_each(|statement| self.perform(statement, time))?;
+            } else {
+                self.perform_instant(instant, at_us)?;
+            }
+            self.begin_scope(instant, at_us);
+            let is_during_wait = matches!(self.next, Next::At(next_us) if at_us < next_us);
+            if !is_during_wait {
+                self.next = Next::AfterPrevious;
+            }
+        } else {
+            trigger.is_missed = true;
+            self.note(format!(
+                "line {} waits until the run has played out, because no event “{}” follows the command above it",
+                statement.first_word().line,
+                anchor.text
+            ));
+            self.add_in_sequence(instant)?;
+        }
+        if let Some(placement) = self
+            .placements
+            .iter_mut()
+            .rfind(|p| p.span == statement.span)
+        {
+            placement.trigger = Some(trigger);
+        }
+        Ok(())
     }
 
     fn add_in_sequence(&mut self, instant: Instant<'a>) -> Result<()> {
@@ -303,6 +380,7 @@ impl<'a> Scheduler<'a> {
 
         let first = self.placements.len();
         self.perform_instant(instant, at_us)?;
+        self.begin_scope(instant, at_us);
         // Explain only a wait for an earlier command. Users expect the wait for the start-up.
         if follows_command {
             self.placements[first].waited_for = self.describe_wait(first)?;
@@ -423,10 +501,18 @@ impl<'a> Scheduler<'a> {
                 Next::At(start_us + in_range(bits, min_us, max_us))
             }
             // A `wait` without a duration lets the run play out, starting from `from_us`.
-            _ => {
+            effect => {
                 self.busy_until_us = from_us;
-                self.busy_until_us = self.played_out_us()?;
-                Next::AfterPrevious
+                let played_out_us = self.played_out_us()?;
+                match (effect, self.idle_from_us) {
+                    (Effect::WaitUntilIdle, Some(idle_us)) => {
+                        Next::At((idle_us + self.gap_us()).next_multiple_of(GRID_US))
+                    }
+                    _ => {
+                        self.busy_until_us = played_out_us;
+                        Next::AfterPrevious
+                    }
+                }
             }
         };
 
@@ -441,16 +527,20 @@ impl<'a> Scheduler<'a> {
         Ok(())
     }
 
-    /// Performs the `at` lines that are due before `until_us`. Lines at exactly that time are
-    /// performed if they stand above the statement with this `number`.
+    /// Performs the `at` lines that are due before `until_us`, and changes the messages that are sent
+    /// by then. Lines at exactly that time are performed if they stand above the statement with this
+    /// `number`.
     fn perform_agenda_before(&mut self, until_us: u64, number: usize) -> Result<()> {
         let is_due = |(at_us, instant): &mut (u64, Instant<'_>)| {
             (*at_us, instant[0].number) < (until_us, number)
         };
-        while let Some((at_us, instant)) = self.agenda.pop_front_if(is_due) {
+        loop {
+            while self.change_next_message(until_us)? {}
+            let Some((at_us, instant)) = self.agenda.pop_front_if(is_due) else {
+                return Ok(());
+            };
             self.perform_instant(instant, at_us.max(self.now_us))?;
         }
-        Ok(())
     }
 
     fn advance_to(&mut self, at_us: u64) -> Result<()> {
@@ -461,6 +551,7 @@ impl<'a> Scheduler<'a> {
 
     /// When all lines so far have played out, together with the timed ones that come due meanwhile.
     fn played_out_us(&mut self) -> Result<u64> {
+        self.change_all_messages()?;
         loop {
             self.advance_to(self.busy_until_us.max(self.load_until_us))?;
             if self.builder.is_holding() {
@@ -484,8 +575,12 @@ impl<'a> Scheduler<'a> {
     /// later than the run has played out.
     fn answered_us(&mut self, next: Instant<'_>) -> Result<u64> {
         let end_us = self.played_out_us()?;
-        let last_time = self.placements.last().map(|placement| placement.time);
-        let latest = self.placements.iter().rev();
+        let latest = self
+            .placements
+            .iter()
+            .rev()
+            .filter(|placement| placement.edit.is_none());
+        let last_time = latest.clone().next().map(|placement| placement.time);
         let latest = latest.take_while(|placement| Some(placement.time) == last_time);
         let mut nodes = Vec::from_iter(latest.filter_map(senders::request_of).map(|r| r.node));
         nodes.extend(
@@ -563,6 +658,7 @@ impl<'a> Scheduler<'a> {
 
     fn end_us(&mut self) -> Result<u64> {
         self.perform_agenda_before(u64::MAX, AFTER_LAST_STATEMENT)?;
+        self.change_all_messages()?;
         if let Some(us) = self.until_us {
             return Ok(us);
         }
@@ -622,19 +718,6 @@ impl<'a> Scheduler<'a> {
         Ok(())
     }
 
-    /// See [`CompiledScript::busy_ms`].
-    fn busy_ms(&self) -> Option<u64> {
-        let end_us = self.idle_from_us? + self.gap_us();
-        let times_us = self
-            .placements
-            .iter()
-            .filter_map(|placement| match placement.time {
-                ActionTime::At(us) => Some(us),
-                ActionTime::After(_) => None,
-            });
-        Some(end_us.checked_sub(times_us.max()?)?.div_ceil(GRID_US))
-    }
-
     fn finish(mut self) -> Result<CompiledScript> {
         let until_us = self.end_us()?.min(TIME_US_MAX);
         self.placements
@@ -654,7 +737,7 @@ impl<'a> Scheduler<'a> {
             Ending::PlayedOut
         };
 
-        let busy_ms = if is_end_stated { None } else { self.busy_ms() };
+        let ends_in_retries = !is_end_stated && self.idle_from_us.is_some();
         let mut scenario = self.builder.finish(until_us);
         self.event_names.extend(self.script.event_names.clone());
         scenario.set_event_names(self.event_names);
@@ -666,7 +749,7 @@ impl<'a> Scheduler<'a> {
             notes: self.notes,
             suggestions: Vec::new(),
             ending,
-            busy_ms,
+            ends_in_retries,
             lookaheads: self.memo.lookaheads,
         };
         for suggestion in &self.script.suggestions {

@@ -67,7 +67,7 @@ const PROSE_WORDS: [&str; 10] = [
 ];
 
 /// An example of each keyword of scripts, and its meaning.
-pub(crate) const KEYWORDS: [(&str, &str); 16] = [
+pub(crate) const KEYWORDS: [(&str, &str); 20] = [
     (
         "hold",
         "Holds all messages and timers until a line chooses one.",
@@ -88,6 +88,22 @@ pub(crate) const KEYWORDS: [(&str, &str); 16] = [
     (
         "after P1 receive: crash P1",
         "Performs a command right after an event.",
+    ),
+    (
+        "when P2 receive tea: crash P2",
+        "Performs a command at the first such event since the command above.",
+    ),
+    (
+        "when P1 send tea to P2: drop it",
+        "Drops that message. Also: duplicate it, delay it by 50, deliver it in 50.",
+    ),
+    (
+        "as soon as P2 receive tea: crash P2",
+        "Like when, but before the process has reacted.",
+    ),
+    (
+        "wait idle",
+        "Lets the run play out, but does not wait for the retries of a queued client.",
     ),
     ("until 900", "Ends the run at this time."),
     ("lab ID", "Chooses the lab."),

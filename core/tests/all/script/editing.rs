@@ -1,10 +1,12 @@
 use super::*;
-use lightcone_script::edit;
-use lightcone_script::edit::Insertion;
+use lightcone_script::edit::{Editor, Insertion};
+use lightcone_script::{MessageEdit, edit};
 use lightcone_trace::{Action, ActionTime};
 
 fn inserted(text: &str, command: &str, insertion: Insertion) -> (String, Vec<String>) {
-    let edited = edit::insert(&compiled(text), &run(text), command, insertion).unwrap();
+    let edited = Editor::new(&compiled(text), &run(text))
+        .insert(command, insertion)
+        .unwrap();
     (edited.compiled.text().into(), edited.dropped)
 }
 
@@ -16,8 +18,16 @@ fn a_delayed_message_is_late_for_the_later_commands() {
     let (x, id) = messages
         .find(|(message, _)| (message.from, message.to) == (0, 2))
         .unwrap();
-    let time = Insertion::Between(ActionTime::After(x.send));
-    let after = run(&inserted(text, &format!("deliver {id} in 200"), time).0);
+    let editor = Editor::new(&compiled(text), &before);
+    let edited = editor
+        .change_message(id, x.sent_us, MessageEdit::DelayBy(190_000))
+        .unwrap();
+    assert!(
+        !edited.compiled.text().contains("at "),
+        "{}",
+        edited.compiled.text()
+    );
+    let after = run(edited.compiled.text());
     assert_eq!(
         times_ms(&after, RecordKind::Request),
         times_ms(&before, RecordKind::Request)
@@ -34,8 +44,11 @@ fn a_command_in_the_past_drops_only_what_cannot_happen() {
         "crash P2",
         at_15,
     );
-    assert_eq!(text, "# a\nP1 local\nat 15: crash P2\nP3 local\n");
-    assert_eq!(dropped, ["P2 local", "P2 send P1"]);
+    assert_eq!(
+        text,
+        "# a\nP1 local\nwhen P1 local + 5: crash P2\nP3 local\n"
+    );
+    assert_eq!(dropped, ["P2: local", "P2: send to P1"]);
     let (text, dropped) = inserted("A: a send m\nB: b recv m, c", "B lose m", at_15);
     assert_eq!(text, "A: a send m\nB: lose m, c\n");
     assert_eq!(
@@ -137,9 +150,11 @@ fn after_describes_its_event() {
 fn a_click_after_any_record_is_written_as_that_record() {
     let text = "lab raft-lock\nset servers=3\nclient_A acquire \"a: b\"\nisolate S2 & pause S3";
     let before = run(text);
-    for id in before.trace().ids().step_by(7) {
+    let booted = before.trace().count_until(0) - 1;
+    for id in (booted..before.trace().len()).step_by(7) {
         let insertion = Insertion::Between(ActionTime::After(id));
         let (text, _) = inserted(text, "crash client_B", insertion);
+        assert!(text.contains("\nas soon as "), "{id}: {text}");
         let actions = compiled(&text).scenario.acts;
         let is_anchored = |planned: &_| matches!(planned, ActionTime::After(at) if *at == id);
         assert!(
@@ -148,6 +163,76 @@ fn a_click_after_any_record_is_written_as_that_record() {
                 .map(|planned| planned.when)
                 .any(|when| is_anchored(&when)),
             "{id}: {text}"
+        );
+    }
+}
+
+#[test]
+fn when_counts_its_event_from_the_command_above() {
+    let text = "P1 send P2 m\nP1 send P2 m\nwhen P2 receive m + 3: crash P2\nP3 local";
+    assert_eq!(times_ms(&run(text), RecordKind::Receive), [20, 40]);
+    assert_eq!(times_ms(&run(text), RecordKind::Crash), [43]);
+    assert_eq!(times_ms(&run(text), RecordKind::Local), [53]);
+}
+
+#[test]
+fn as_soon_as_comes_before_the_reaction_and_when_after_it() {
+    for (words, deliveries) in [("as soon as", 2), ("when", 3)] {
+        let text = format!("lab causal-multicast\nP1 multicast m\n{words} P2 receive m: crash P2");
+        assert_eq!(
+            times_ms(&run(&text), RecordKind::Deliver).len(),
+            deliveries,
+            "{words}"
+        );
+    }
+}
+
+#[test]
+fn a_line_about_a_message_holds_up_no_other() {
+    let text = "P1 send P2 a\nwhen P1 send b: delay it by 50\nwhen P1 send a + 4: P1 send P3 b";
+    assert_eq!(times_ms(&run(text), RecordKind::Send), [10, 14]);
+    assert_eq!(times_ms(&run(text), RecordKind::Receive), [20, 74]);
+}
+
+#[test]
+fn a_message_is_changed_before_it_arrives_on_a_faster_network() {
+    let run = run("set network.delay=2\nP1 send P2 a\nwhen P1 send a to P2 + 7: drop it");
+    assert_eq!(times_ms(&run, RecordKind::Drop).len(), 1);
+    assert!(times_ms(&run, RecordKind::Receive).is_empty());
+}
+
+#[test]
+fn a_line_whose_event_does_not_happen_says_so() {
+    let script = compiled("P1 send P2 a\nwhen P1 send b: drop it\nwhen P3 receive: crash P3");
+    assert_eq!(
+        script.notes,
+        [
+            "line 3 waits until the run has played out, because no event “P3 receive” follows the command above it",
+            "line 2 does not happen, because no such message is sent"
+        ]
+    );
+    assert_eq!(script.scenario.acts.len(), 2);
+}
+
+#[test]
+fn mistakes_in_a_line_with_when_get_one_sentence() {
+    for (line, problem) in [
+        (
+            "when P2 receives a crash P2",
+            "expected an event, a colon and a command",
+        ),
+        ("when P2 receive a: drop it", "“it” needs a message"),
+        (
+            "when P1 send a: delay it",
+            "expected drop it, duplicate it, delay it by 50",
+        ),
+        ("when Bob receive a: crash P2", "Bob"),
+    ] {
+        let error = lightcone_script::compile(BUILT_IN, &format!("P1 send P2 a\n{line}"), None)
+            .unwrap_err();
+        assert!(
+            error.line == 2 && error.message.contains(problem),
+            "{error}"
         );
     }
 }

@@ -1,36 +1,20 @@
-//! Adds a command to a script, and drops those that can no longer happen.
+//! The edits that the page makes: it adds, removes, moves and changes commands, and changes settings.
 
-use super::{
-    append_line, compile_current, insert_line, line_around, replace_span, replace_spans,
-    with_current_settings, with_rows_of,
-};
-use crate::command::Verb;
-use crate::parse::{Script, read_statements};
-use crate::placement::Outcome;
-use crate::print::{action_command, with_lasting_time, with_time};
-use crate::source::{LineKind, lines};
-use crate::words::{Fragment, join};
-use crate::{CompiledScript, Placement, Result, compile_script};
-use lightcone_engine::Run;
-use lightcone_scenario::{Labs, Scenario};
-use lightcone_split::split_point;
-use lightcone_trace::{Action, ActionTime};
-use std::ops::Range;
-
-/// Each dropped command costs a compilation.
-const DROPPED_MAX: usize = 200;
-/// Records that are simulated to find refusals.
-const RECORDS_MAX: u32 = 200_000;
-
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct EditedScript {
-    pub compiled: CompiledScript,
-    /// The commands that are no longer in it.
-    pub dropped: Vec<String>,
-    /// The command that was added, unless it has become part of a row.
-    pub added: Option<Placement>,
-}
+use super::causes::{MessageLine, scope_below, timing};
+use super::draft::CommandId;
+use super::editor::{EditedScript, Editor, Later};
+use super::rows::without_rows;
+use super::{with_current_settings, with_rows_of};
+use crate::messages::MessageEdit;
+use crate::placement::Kind;
+use crate::print::{action_command, with_time};
+use crate::vocabulary::literal;
+use crate::words::Fragment;
+use crate::{Placement, Result, Start};
+use lightcone_scenario::Scenario;
+use lightcone_spec::LinkChange;
+use lightcone_trace::{Action, ActionTime, MessageId};
+use std::rc::Rc;
 
 /// Where a command goes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -39,370 +23,365 @@ pub enum Insertion {
     AtEnd,
     /// Among the others, which stay where they are still possible.
     Between(ActionTime),
-    /// In place of all commands after this time in µs.
-    InsteadOfRest(u64),
 }
 
-/// Removes a command with its separator. A line without commands goes too, with its sentence.
-fn remove_command(text: &str, span: Range<usize>) -> String {
-    // A call of curl may take several lines.
-    let mut line = line_around(text, span.start);
-    if span.end > line.end {
-        line.end = line_around(text, span.end).end;
+fn fail<T>(problem: &str) -> Result<T> {
+    Fragment::of("").error(problem)
+}
+
+impl Editor {
+    /// `command` is one of the old script's.
+    fn id_of(&self, command: &Placement) -> Result<CommandId> {
+        let mut all = self.old.script.placements.iter();
+        all.position(|other| other == command)
+            .map_or_else(|| fail("that action no longer exists"), Ok)
     }
-    let before = text[line.start..span.start].trim_end();
-    let after = text[span.end..line.end].trim_start();
-    let next = after
-        .strip_prefix([',', ';', '&'])
-        .map(str::trim_start)
-        .filter(|next| !next.is_empty());
-    let removed = match (before.strip_suffix([',', ';', '&']), next) {
-        (Some(kept), _) if !after.starts_with('&') => line.start + kept.trim_end().len()..span.end,
-        (_, Some(next)) => span.start..line.end - next.len(),
-        // A row stays, since it names a process.
-        _ if Fragment::of(before.trim_start()).split_label().is_some() => span,
-        _ => {
-            while text[line.end..].trim_start_matches(' ').starts_with('>') {
-                line.end = line_around(text, line.end).end;
-            }
-            line
-        }
-    };
-    replace_span(text, removed, "")
-}
 
-/// The script's text with each action replaced by the result of `change`, or else removed.
-#[split_point("script")]
-pub fn with_changed_actions(
-    compiled: &CompiledScript,
-    change: &dyn Fn(&Action) -> Option<Action>,
-) -> String {
-    let mut text = compiled.text().to_string();
-    for Placement { outcome, span, .. } in compiled.placements.iter().rev() {
-        let Outcome::Action(old) = outcome else {
-            continue;
+    /// Drops the commands after a time in µs that `is_unwanted` picks.
+    pub fn drop_later(&mut self, after_us: u64, is_unwanted: impl Fn(&Placement) -> bool) {
+        self.open_end();
+        let old = Rc::clone(&self.old);
+        let is_later =
+            |placement: &Placement| placement.at_us(&old.run).is_none_or(|us| us > after_us);
+        let unwanted = self
+            .remaining(&old)
+            .filter(|(_, p)| is_later(p) && is_unwanted(p));
+        for (id, _) in Vec::from_iter(unwanted) {
+            self.drop_command(id);
+        }
+    }
+
+    /// Adds a command, or several that are joined by `&`.
+    pub fn insert(mut self, command: &str, insertion: Insertion) -> Result<EditedScript> {
+        let old = Rc::clone(&self.old);
+        let run = &*old.run;
+        let time = match insertion {
+            Insertion::AtEnd => ActionTime::At(old.script.scenario.until_us),
+            Insertion::Between(time) => time,
         };
-        text = match change(old) {
-            Some(new) if new == *old => continue,
-            Some(new) => {
-                let command = action_command(&compiled.scenario, &new);
-                replace_span(&text, span.clone(), &command)
-            }
-            None => remove_command(&text, span.clone()),
+        let at_us = match time {
+            ActionTime::At(us) => us,
+            ActionTime::After(id) => run.trace().record(id).at_us,
         };
-    }
-    text
-}
+        self.open_end();
+        self.later = Later::KeepsTimeIfLost;
 
-/// The spans of the commands that the run refuses.
-fn refused_commands(compiled: &CompiledScript) -> Vec<Range<usize>> {
-    let mut run = Run::new(compiled.scenario.clone());
-    run.seek_time(compiled.scenario.until_us, RECORDS_MAX);
-    compiled
-        .placements
-        .iter()
-        .filter(|placement| placement.refusal(&run).is_some())
-        .map(|placement| placement.span.clone())
-        .collect()
-}
-
-/// Compiles a text without the commands from byte `from` on that fail, or that `is_dropped` picks
-/// among the refused ones.
-fn compile_dropping(
-    labs: Labs,
-    mut text: String,
-    previous: &Scenario,
-    from: usize,
-    is_dropped: Option<&dyn Fn(&str) -> bool>,
-) -> Result<EditedScript> {
-    let mut dropped = Vec::new();
-    loop {
-        let result = compile_script(labs, &text, Some(previous));
-        let impossible = match (&result, is_dropped) {
-            (Err(error), _) => error.command.clone().filter(|span| span.start >= from),
-            (Ok(compiled), Some(is_dropped)) => refused_commands(compiled)
-                .into_iter()
-                .find(|span| span.start >= from && is_dropped(&text[span.clone()])),
-            (Ok(_), None) => None,
-        };
-
-        if let Some(span) = impossible
-            && dropped.len() < DROPPED_MAX
-        {
-            dropped.push(text[span.clone()].to_string());
-            text = remove_command(&text, span);
-        } else {
-            return Ok(EditedScript {
-                compiled: result?,
-                dropped,
-                added: None,
-            });
+        let next = self.command_after(at_us, insertion);
+        if next.is_some_and(|id| old.script.placements[id].kind == Kind::Row) {
+            return self.insert_into_rows(command, insertion);
         }
-    }
-}
+        let above = self.remaining(&old).take_while(|(id, _)| Some(*id) != next);
+        let above = Vec::from_iter(above);
 
-/// Like [`recompile`](super::recompile), but drops the commands that cannot happen under the new
-/// settings.
-#[split_point("script")]
-pub fn compile_possible(labs: Labs, scenario: &Scenario) -> Result<EditedScript> {
-    compile_dropping(
-        labs,
-        with_current_settings(labs, scenario)?,
-        scenario,
-        0,
-        None,
-    )
-}
-
-/// The same script with a line for each instant of its rows, so that another command can go between
-/// them.
-fn without_rows(compiled: &CompiledScript, script: &Script) -> Result<CompiledScript> {
-    let mut commands = String::from("hold\n");
-    for instant in script.instants().filter(|instant| instant[0].is_in_row) {
-        commands += &join(
-            instant
-                .iter()
-                .map(|statement| statement.command.to_source()),
-            " & ",
-        );
-        commands.push('\n');
-        for sentence in instant.iter().flat_map(|statement| &statement.sentence) {
-            commands += &format!("> {sentence}\n");
+        // Write the simplest words that give the command its moment.
+        let is_last = insertion == Insertion::AtEnd && self.earliest_end_us.is_none();
+        if is_last && old.script.ends_in_retries {
+            self.draft.add_line(next, "", "wait idle");
         }
-    }
-    let text = compiled.text();
-    let mut replacements = Vec::new();
-    let mut is_in_row = false;
-    for line in lines(text) {
-        is_in_row = script.rows.has_line(&line) || (is_in_row && line.kind == LineKind::Sentence);
-        if is_in_row {
-            replacements.push((
-                line_around(text, line.whole.offset),
-                std::mem::take(&mut commands),
-            ));
+        if is_last || old.script.scenario.setup.is_holding_at(at_us) {
+            return self.with_line(next, "", command).finish();
         }
-    }
-    let mut scenario = compiled.scenario.clone();
-    scenario.set_script(Some(replace_spans(text, replacements)));
-    compile_current(compiled.labs, &scenario)
-}
-
-/// Puts a line before a command, which may be in the middle of its own line. Returns the text and
-/// the new line's start.
-fn insert_before(text: &str, command: &Range<usize>, line: &str) -> (String, usize) {
-    let mut start = line_around(text, command.start).start;
-    if let Some(kept) = text[start..command.start]
-        .trim_end()
-        .strip_suffix([',', ';'])
-    {
-        let end = start + kept.len();
-        return (
-            replace_span(text, end..command.start, &format!("\n{line}\n")),
-            end + 1,
-        );
-    }
-    // A comment is about the lines below it.
-    while start > 0
-        && text[line_around(text, start - 1)]
-            .trim_start()
-            .starts_with('#')
-    {
-        start = line_around(text, start - 1).start;
-    }
-    (insert_line(text, start, line), start)
-}
-
-/// The same script with `at` before each later command that waits for the one above it. `None`
-/// if there is none.
-fn with_fixed_times(compiled: &CompiledScript, script: &Script, after_us: u64) -> Option<String> {
-    let text = compiled.text();
-    let mut replacements = Vec::new();
-    for first in script.instants().map(|instant| &instant[0]) {
-        let placement = compiled
-            .placements
+        let previous = above
             .iter()
-            .find(|placement| placement.span == first.span)?;
-        let is_later = matches!(placement.time, ActionTime::At(us) if us > after_us);
-        let is_pause = matches!(first.command.verb, Verb::Wait | Verb::Until);
-        if first.time.is_some() || first.is_in_row || is_pause || !is_later {
-            continue;
+            .rfind(|(_, placement)| placement.begins_scope());
+        let partner = previous.filter(|(_, p)| p.time == time && p.has_action());
+        let scope = scope_below(run, above.iter().map(|(_, placement)| *placement));
+        let candidates = [
+            partner.and_then(|(id, _)| self.with_partner(*id, command)),
+            Some(self.with_line(next, "", command)),
+            Some(self.with_line(next, &timing(run, scope, time), command)),
+        ];
+        let fitting = candidates
+            .into_iter()
+            .flatten()
+            .find(|editor| editor.adds_at(time));
+        let mut editor =
+            fitting.unwrap_or_else(|| self.with_line(next, &with_time(time, ""), command));
+
+        // A script that ends with a fixed wait would cut the consequences off.
+        if next.is_none()
+            && above
+                .last()
+                .is_some_and(|(_, last)| last.kind == Kind::TimedWait)
+        {
+            editor.draft.add_line(None, "", "wait");
         }
-        let start = first.span.start;
-        let time = with_time(placement.time, "");
-        // Only the start of a line can have a time.
-        let before = text[..start].trim_end_matches([' ', '\t']);
-        replacements.push(match before.strip_suffix([',', ';']) {
-            Some(kept) => (kept.len()..start, format!("\n{time}")),
-            None => (start..start, time),
-        });
+        editor.finish()
     }
-    (!replacements.is_empty()).then(|| replace_spans(text, replacements))
-}
 
-fn changes_message(command: &str, script: &Script) -> bool {
-    let statements = read_statements(Fragment::of(command), &script.vocabulary);
-    statements.is_ok_and(|all| all.iter().any(|one| one.command.verb.changes_message()))
-}
-
-/// Adds a command to the script of `run`. If it changes a message, the later ones keep their times:
-/// a delayed message that they waited for would not be late.
-pub fn insert(
-    compiled: &CompiledScript,
-    run: &Run,
-    command: &str,
-    insertion: Insertion,
-) -> Result<EditedScript> {
-    let labs = compiled.labs;
-    let scenario = &compiled.scenario;
-    if insertion == Insertion::AtEnd {
-        let shortened = without_idle_end(compiled)?;
-        let compiled = shortened.as_ref().unwrap_or(compiled);
-        let script = Script::parse(labs, compiled.text(), Some(scenario))?;
-        let mut edited = insert_parsed(compiled, &script, run, command, insertion)?;
-        if let Some(shortened) = without_idle_end(&edited.compiled)? {
-            edited.compiled = shortened;
+    /// The command that a new one at this time precedes.
+    fn command_after(&self, at_us: u64, insertion: Insertion) -> Option<CommandId> {
+        let run = &self.old.run;
+        let mut next = None;
+        // A wait for the run to play out has to cover the new command too.
+        let mut first_wait = None;
+        for (id, placement) in self.remaining(&self.old) {
+            match placement.kind {
+                Kind::MessageChange => {}
+                _ if placement.at_us(run).is_none_or(|us| us > at_us) => {
+                    next = Some(id);
+                    break;
+                }
+                Kind::Wait if insertion != Insertion::AtEnd => first_wait = first_wait.or(Some(id)),
+                _ => first_wait = None,
+            }
         }
-        return Ok(edited);
+        first_wait.or(next)
     }
 
-    let script = Script::parse(labs, compiled.text(), Some(scenario))?;
-    if let Insertion::Between(time) = insertion
-        && changes_message(command, &script)
-        && !scenario.setup.is_holding_at(time_us(run, time))
-        && let Some(text) = with_fixed_times(compiled, &script, time_us(run, time))
-    {
-        return insert(
-            &compile_script(labs, &text, Some(scenario))?,
-            run,
-            command,
-            insertion,
-        );
+    fn with_line(&self, next: Option<CommandId>, timing: &str, command: &str) -> Editor {
+        let mut editor = self.clone();
+        let span = editor.draft.add_line(next, timing, command);
+        editor.edited = vec![editor.draft.mark(None, span)];
+        editor
     }
-    insert_parsed(compiled, &script, run, command, insertion)
-}
 
-/// The script with a final `wait`, if it would otherwise sit through the retries of a queued client.
-fn without_idle_end(compiled: &CompiledScript) -> Result<Option<CompiledScript>> {
-    let with_wait =
-        |ms| compiled.compile_edit(&append_line(compiled.text(), &format!("wait {ms}")));
-    compiled.busy_ms.map(with_wait).transpose()
-}
-
-/// Removes a command, the `wait` that belongs to it, and the later commands that depend on it.
-pub fn remove(compiled: &CompiledScript, command: &Placement) -> Result<EditedScript> {
-    let text = compiled.text();
-    let others = compiled
-        .placements
-        .iter()
-        .map(|placement| placement.span.clone());
-    let before = others.clone().rfind(|span| span.start < command.span.start);
-    let after = others.clone().find(|span| span.start > command.span.start);
-    // `wait 0` gives the command its start. Any other wait gives it the time to play out.
-    let is_start = |span: &Range<usize>| &text[span.clone()] == "wait 0";
-    let is_wait = |span: &Range<usize>| text[span.clone()].starts_with("wait ");
-    let mut removed = vec![command.span.clone()];
-    removed.extend(before.filter(is_start).or(after.filter(is_wait)));
-    removed.sort_by_key(|span| span.start);
-
-    let start = removed[0].start;
-    let text = removed
-        .into_iter()
-        .rfold(text.to_string(), |text, span| remove_command(&text, span));
-    compile_dropping(compiled.labs, text, &compiled.scenario, start, None)
-}
-
-fn time_us(run: &Run, time: ActionTime) -> u64 {
-    match time {
-        ActionTime::At(us) => us,
-        ActionTime::After(id) => run.trace().record(id).at_us,
+    fn with_partner(&self, partner: CommandId, command: &str) -> Option<Editor> {
+        let mut editor = self.clone();
+        let end = editor.draft.span(partner)?.end;
+        let added = format!(" & {command}");
+        editor.draft.replace(end..end, &added);
+        let end = end + added.len();
+        editor.edited = vec![editor.draft.mark(None, end - command.len()..end)];
+        Some(editor)
     }
-}
 
-fn insert_parsed(
-    compiled: &CompiledScript,
-    script: &Script,
-    run: &Run,
-    command: &str,
-    insertion: Insertion,
-) -> Result<EditedScript> {
-    let labs = compiled.labs;
-    let scenario = &compiled.scenario;
-    let mut text = compiled.text().to_string();
-    let time = match insertion {
-        Insertion::AtEnd => ActionTime::At(scenario.until_us),
-        Insertion::Between(time) => time,
-        Insertion::InsteadOfRest(us) => ActionTime::At(us),
-    };
-    let at_us = time_us(run, time);
-    let statements = &script.statements;
-    let end = statements.iter().rfind(|statement| {
-        statement.command.verb == Verb::Until && [1, statements.len()].contains(&statement.number)
-    });
-    let mut later = Vec::new();
-    for placement in &compiled.placements {
-        let is_end = end.is_some_and(|end| end.span == placement.span);
-        if !is_end && placement.at_us(run).is_none_or(|us| us > at_us) {
-            later.push(placement.span.clone());
+    /// Whether the added command happens at a time. The lines below it make no difference to that.
+    fn adds_at(&self, time: ActionTime) -> bool {
+        let Some(span) = self.draft.span(self.edited[0]) else {
+            return false;
+        };
+        let mut draft = self.draft.clone();
+        let below = self.remaining(&self.old).map(|(id, _)| id);
+        for id in below.rev().filter(|id| {
+            self.draft
+                .span(*id)
+                .is_some_and(|other| other.start > span.end)
+        }) {
+            draft.remove(id);
         }
+        self.compile(draft.text()).is_ok_and(|script| {
+            let mut placements = script.placements.iter();
+            placements.any(|placement| placement.span.start == span.start && placement.time == time)
+        })
     }
-    let splits_rows = statements
-        .iter()
-        .any(|statement| statement.is_in_row && later.first() == Some(&statement.span));
-    if splits_rows {
-        let edited = insert(&without_rows(compiled, script)?, run, command, insertion)?;
-        return Ok(match with_rows_of(labs, &text, &edited.compiled.scenario) {
+
+    /// Rows are written as commands for this, and as rows again if they can say the result.
+    fn insert_into_rows(self, command: &str, insertion: Insertion) -> Result<EditedScript> {
+        let script = &self.old.script;
+        let edited =
+            Editor::new(&without_rows(script)?, &self.old.run).insert(command, insertion)?;
+        Ok(self.in_rows(edited))
+    }
+
+    pub(super) fn in_rows(&self, edited: EditedScript) -> EditedScript {
+        let script = &self.old.script;
+        match with_rows_of(script.labs, script.text(), &edited.compiled.scenario) {
             Some(compiled) => EditedScript {
                 compiled,
                 added: None,
                 ..edited
             },
             None => edited,
-        });
-    }
-    let is_next_in_sequence =
-        scenario.setup.is_holding_at(at_us) || (insertion == Insertion::AtEnd && end.is_none());
-    let line = if is_next_in_sequence {
-        command.into()
-    } else {
-        with_lasting_time(run, time, command)
-    };
-    let mut dropped = Vec::new();
-    if later.is_empty() || matches!(insertion, Insertion::InsteadOfRest(_)) {
-        dropped.extend(later.iter().map(|span| text[span.clone()].to_string()));
-        // The run now ends when the new command has played out.
-        later.extend(end.map(|end| end.span.clone()));
-        later.sort_by_key(|span| span.start);
-        while let Some(span) = later.pop() {
-            text = remove_command(&text, span);
         }
     }
-    let start;
-    let mut edited = if let Some(next) = later.first() {
-        let was_refused = refused_commands(compiled);
-        let is_newly_refused = |command: &str| {
-            was_refused
-                .iter()
-                .all(|span| compiled.text()[span.clone()] != *command)
+
+    /// Drops, duplicates or delays a message of the run, at a time in µs.
+    pub fn change_message(
+        mut self,
+        message: MessageId,
+        at_us: u64,
+        edit: MessageEdit,
+    ) -> Result<EditedScript> {
+        let old = Rc::clone(&self.old);
+        let offset_us = at_us.saturating_sub(old.run.trace().message(message).sent_us);
+        let mut line = MessageLine::new(&old.script, &old.run, message, offset_us, edit);
+        // Later commands may have been dropped already.
+        line.next = line.next.and_then(|next| {
+            self.remaining(&old)
+                .map(|(id, _)| id)
+                .find(|id| *id >= next)
+        });
+        let span = self.draft.add_line(line.next, &line.timing, &line.command);
+        self.edited = vec![self.draft.mark(None, span)];
+        self.open_end();
+        self.later = Later::KeepsTime;
+        self.finish()
+    }
+
+    /// Removes a command, the `wait` that belongs to it, and the later commands that depend on it.
+    pub fn remove(mut self, command: &Placement) -> Result<EditedScript> {
+        let id = self.id_of(command)?;
+        let old = Rc::clone(&self.old);
+        let all = &old.script.placements;
+        let is_alone =
+            !command.is_simultaneous && all.get(id + 1).is_none_or(|next| !next.is_simultaneous);
+        if command.kind == Kind::Command && is_alone {
+            // `wait 0` gives the command its start. Any other wait gives it the time to play out.
+            let is_start = |id: &CommandId| &old.script.text()[all[*id].span.clone()] == "wait 0";
+            let is_wait = |id: &CommandId| matches!(all[*id].kind, Kind::Wait | Kind::TimedWait);
+            let after = (id + 1..all.len()).find(|id| all[*id].kind != Kind::MessageChange);
+            if let Some(wait) = id.checked_sub(1).filter(is_start).or(after.filter(is_wait)) {
+                self.remove_command(wait);
+            }
+        }
+        self.remove_command(id);
+        if let Some(heal) = heal_of(all, id) {
+            self.drop_command(heal);
+        }
+        self.finish()
+    }
+
+    /// Puts another action in a command's place.
+    pub fn replace(mut self, command: &Placement, action: &Action) -> Result<EditedScript> {
+        let id = self.id_of(command)?;
+        self.draft
+            .rewrite(id, &action_command(&self.previous, action));
+        self.edited = vec![id];
+        self.open_end();
+        self.finish()
+    }
+
+    /// Makes a command, with those that `&` joins to it, start at another moment of the previous one.
+    pub fn set_start(mut self, command: &Placement, start: Start) -> Result<EditedScript> {
+        let id = self.id_of(command)?;
+        let old = Rc::clone(&self.old);
+        let Some(previous) = old.script.previous_command(command) else {
+            return fail("this action has none before it");
         };
-        (text, start) = insert_before(&text, next, &line);
-        compile_dropping(
-            labs,
-            text,
-            scenario,
-            start + line.len(),
-            Some(&is_newly_refused),
-        )?
-    } else {
-        text = append_line(&text, &line);
-        start = text.rfind(&line).unwrap_or(0);
-        compile_dropping(labs, text, scenario, start + line.len(), None)?
+        self.remove_waits_before(id);
+        self.edited = vec![id];
+        self.open_end();
+
+        match (start, previous.action()) {
+            (Start::PlayedOut, _) => {
+                self.draft.set_timing(id, "");
+                // Such a line lets the run play out only if it is told to.
+                if command.is_timely {
+                    self.draft.add_line(Some(id), "", "wait");
+                }
+            }
+            (Start::AfterReply, Some(Action::Request(request))) => {
+                let name = literal(&old.run.display_names()[usize::from(request.node)]);
+                self.draft.set_timing(id, &format!("when {name} reply: "));
+            }
+            (Start::AfterReply, _) => return fail("the previous action has no reply"),
+            (Start::Together, _) => self.join(self.id_of(previous)?, id),
+        }
+        self.finish()
+    }
+
+    /// Moves a command, with the rest of its instant, to the end of another one's.
+    fn join(&mut self, previous: CommandId, id: CommandId) {
+        let all = &self.old.script.placements;
+        let is_partner = |next: &&Placement| next.is_simultaneous && next.line == all[id].line;
+        let last = id + all[id + 1..].iter().take_while(is_partner).count();
+        let (Some(first), Some(last)) = (self.draft.span(id), self.draft.span(last)) else {
+            return;
+        };
+        let clip = self.draft.copy(first.start..last.end);
+        let comment = self.draft.comment_after(&last).to_string();
+        let sentences = self.draft.remove_span(first.start..last.end);
+        if let Some(span) = self.draft.span(previous) {
+            self.draft.replace(span.end..span.end, " & ");
+            self.draft.paste(span.end + " & ".len(), clip);
+            self.draft.add_comment(id, &comment);
+            self.draft.add_sentences(id, &sentences);
+        }
+    }
+
+    /// Exchanges a command's instant with the previous one. Each takes along the lines about its
+    /// messages and events.
+    pub fn move_up(mut self, command: &Placement) -> Result<EditedScript> {
+        let old = Rc::clone(&self.old);
+        let all = &old.script.placements;
+        let id = self.id_of(command)?;
+        let leads = |id: &CommandId| {
+            let placement = &all[*id];
+            placement.kind == Kind::Command
+                && !placement.is_simultaneous
+                && matches!(placement.time, ActionTime::At(_))
+        };
+        let Some(previous) = (0..id).rfind(leads).filter(|_| leads(&id)) else {
+            return fail("this action cannot come earlier");
+        };
+        self.open_end();
+        let next = (id + 1..all.len()).find(leads);
+
+        // The times stay in their places. An event that the later command followed now comes after it.
+        let first_timing = self.draft.timing(previous).to_string();
+        let second_timing = match command.trigger {
+            Some(_) => String::new(),
+            None => self.draft.timing(id).to_string(),
+        };
+        self.draft.set_timing(id, &first_timing);
+        self.draft.set_timing(previous, &second_timing);
+
+        let [start, middle, end] =
+            [Some(previous), Some(id), next].map(|id| self.draft.line_start_before(id));
+        let clip = self.draft.copy(middle..end);
+        self.draft.replace(middle..end, "");
+        self.draft.paste(start, clip);
+        self.edited = vec![id, previous];
+        self.finish()
+    }
+
+    /// Takes the title, seed, settings, switches and labels of a variant of the run.
+    pub fn set_settings(&mut self, mut variant: Scenario) -> Result<()> {
+        variant.set_script(Some(self.draft.text().into()));
+        self.draft
+            .set_header(with_current_settings(self.old.script.labs, &variant)?);
+        self.previous = variant;
+        Ok(())
+    }
+
+    /// Makes a change of the network hold from the start.
+    pub fn set_network(mut self, change: LinkChange) -> Result<EditedScript> {
+        // Later changes of the same settings would undo the new values.
+        let old = Rc::clone(&self.old);
+        for (id, placement) in old.script.placements.iter().enumerate() {
+            if let Some(Action::Network(own)) = placement.action() {
+                match without_settings(*own, change) {
+                    rest if rest == *own => {}
+                    rest if rest == LinkChange::default() => self.remove_command(id),
+                    rest => self
+                        .draft
+                        .rewrite(id, &action_command(&self.previous, &Action::Network(rest))),
+                }
+            }
+        }
+        self.open_end();
+
+        let mut variant = self.previous.clone();
+        variant.network = change.apply(variant.network);
+        self.set_settings(variant)?;
+        self.finish()
+    }
+}
+
+/// The `heal` that ends a command's partition or blocked link, and nothing else.
+fn heal_of(all: &[Placement], id: CommandId) -> Option<CommandId> {
+    let is_heal = |placement: &Placement| placement.action() == Some(&Action::Heal);
+    let cuts = |placement: &Placement| match placement.action() {
+        Some(Action::Link { change, .. }) => change.blocked == Some(true),
+        action => matches!(action, Some(Action::Partition(_))),
     };
-    edited.added = edited
-        .compiled
-        .placements
+    let from = all[..id].iter().rposition(is_heal).unwrap_or(0);
+    let heal = id + all[id..].iter().position(is_heal)?;
+    let cut_count = all[from..heal]
         .iter()
-        .find(|placement| placement.span.start >= start)
-        .cloned();
-    edited.dropped.extend(dropped);
-    Ok(edited)
+        .filter(|placement| cuts(placement))
+        .count();
+    (cuts(&all[id]) && cut_count == 1).then_some(heal)
+}
+
+/// `own` without the settings that `change` has.
+fn without_settings(own: LinkChange, change: LinkChange) -> LinkChange {
+    LinkChange {
+        delay: own.delay.filter(|_| change.delay.is_none()),
+        loss_ppm: own.loss_ppm.filter(|_| change.loss_ppm.is_none()),
+        duplicate_ppm: own.duplicate_ppm.filter(|_| change.duplicate_ppm.is_none()),
+        fifo: own.fifo.filter(|_| change.fifo.is_none()),
+        ..own
+    }
 }

@@ -69,7 +69,8 @@ pub fn rename_process(
         .map(|(_, process, _)| process)
         .collect();
     let in_anchors: Vec<Word> = body(&lines)
-        .filter_map(|line| anchor::split(line.whole, vocabulary)?.0.process)
+        .filter_map(|line| anchor::split(line.whole, vocabulary).ok()?)
+        .flat_map(|(anchor, _)| anchor.process.into_iter().chain(anchor.peers))
         .collect();
     let commands = script
         .statements

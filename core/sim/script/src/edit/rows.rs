@@ -1,10 +1,11 @@
 //! Writes the rows of a script again after a click has changed its run.
 
-use super::{line_around, replace_spans};
+use super::{compile_current, line_around, replace_spans};
 use crate::parse::Script;
 use crate::source::{LineKind, lines};
 use crate::vocabulary::literal;
-use crate::{CompiledScript, compile_script};
+use crate::words::join;
+use crate::{CompiledScript, Result, compile_script};
 use lightcone_engine::Run;
 use lightcone_protocol::RowSend;
 use lightcone_scenario::{Labs, Scenario};
@@ -58,7 +59,7 @@ fn row_events(run: &Run) -> Option<Vec<Vec<String>>> {
 
 /// A script with rows, with the events of `changed` in their order. `None` if it has no rows, or
 /// they cannot say it all.
-pub fn with_rows_of(labs: Labs, text: &str, changed: &Scenario) -> Option<CompiledScript> {
+pub(super) fn with_rows_of(labs: Labs, text: &str, changed: &Scenario) -> Option<CompiledScript> {
     let lines = lines(text);
     let is_plain = changed.lab.script_profile().rows == Some(RowSend::ToReceivers)
         && changed.setup.is_always_holding()
@@ -88,4 +89,38 @@ pub fn with_rows_of(labs: Labs, text: &str, changed: &Scenario) -> Option<Compil
     }
     replacements.last_mut()?.1.extend(rows);
     compile_script(labs, &replace_spans(text, replacements), Some(changed)).ok()
+}
+
+/// The same script with a line for each instant of its rows, so that another command can go between
+/// them.
+pub(super) fn without_rows(compiled: &CompiledScript) -> Result<CompiledScript> {
+    let script = Script::parse(compiled.labs, compiled.text(), Some(&compiled.scenario))?;
+    let mut commands = String::from("hold\n");
+    for instant in script.instants().filter(|instant| instant[0].is_in_row) {
+        commands += &join(
+            instant
+                .iter()
+                .map(|statement| statement.command.to_source()),
+            " & ",
+        );
+        commands.push('\n');
+        for sentence in instant.iter().flat_map(|statement| &statement.sentence) {
+            commands += &format!("> {sentence}\n");
+        }
+    }
+    let text = compiled.text();
+    let mut replacements = Vec::new();
+    let mut is_in_row = false;
+    for line in lines(text) {
+        is_in_row = script.rows.has_line(&line) || (is_in_row && line.kind == LineKind::Sentence);
+        if is_in_row {
+            replacements.push((
+                line_around(text, line.whole.offset),
+                std::mem::take(&mut commands),
+            ));
+        }
+    }
+    let mut scenario = compiled.scenario.clone();
+    scenario.set_script(Some(replace_spans(text, replacements)));
+    compile_current(compiled.labs, &scenario)
 }

@@ -175,6 +175,9 @@ impl Scheduler<'_> {
         self.place(statement, time, outcome);
         if let ActionTime::At(us) = time {
             self.add_sentence(statement, us);
+        } else if statement.time.is_none() && statement.command.event_name.is_none() {
+            // The line has waited for its event with `as soon as`.
+            self.add_sentence(statement, self.now_us);
         } else if statement.sentence.is_some() || statement.command.event_name.is_some() {
             return statement
                 .first_word()
@@ -183,7 +186,12 @@ impl Scheduler<'_> {
         Ok(())
     }
 
-    pub(super) fn place(&mut self, statement: &Statement, time: ActionTime, outcome: Outcome) {
+    pub(super) fn place(
+        &mut self,
+        statement: &Statement,
+        time: ActionTime,
+        outcome: Outcome,
+    ) -> &mut Placement {
         let simultaneous = self
             .placements
             .iter()
@@ -193,14 +201,22 @@ impl Scheduler<'_> {
         let repetition = simultaneous
             .filter(|other| other.outcome == outcome)
             .count();
-        self.placements.push(Placement {
+        self.placements.push_mut(Placement {
             line: statement.first_word().line,
             span: statement.span.clone(),
             time,
             outcome,
             repetition,
             waited_for: None,
-        });
+            kind: statement.kind(),
+            trigger: None,
+            edit: match statement.command.verb {
+                Verb::Edit(edit) => Some(edit),
+                _ => None,
+            },
+            is_simultaneous: statement.is_simultaneous,
+            is_timely: statement.is_timely,
+        })
     }
 
     pub(super) fn add_sentence(&mut self, statement: &Statement, at_us: u64) {
@@ -220,7 +236,9 @@ impl Scheduler<'_> {
         let actions = match (self.read(statement)?, time) {
             (Effect::Actions(actions), _) => actions,
             // With a time, this is a scenario's action, which the run may refuse.
-            (Effect::Timeout(node, Some(timer)), _) if statement.time.is_some() => {
+            (Effect::Timeout(node, Some(timer)), _)
+                if statement.time.is_some() || matches!(time, ActionTime::After(_)) =>
+            {
                 vec![Action::Timeout { node, timer }]
             }
             (_, ActionTime::After(_)) => {
@@ -241,7 +259,7 @@ impl Scheduler<'_> {
                 Vec::new()
             }
             (Effect::Wait(None), _) => Vec::new(),
-            (Effect::Wait(_) | Effect::Until(_), _) => {
+            (Effect::Wait(_) | Effect::WaitUntilIdle | Effect::Until(_), _) => {
                 return word.error("this command stands alone, without at or &");
             }
         };
