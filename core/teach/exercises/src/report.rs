@@ -8,7 +8,9 @@ mod questions;
 
 pub use combined::{CombinedReport, ReportSection, begin_with_system};
 pub use figure::ReportFigures;
-pub use questions::{CausalAnswer, CausalQuestion, EventNames, question_and_answer};
+pub use questions::{
+    CausalAnswer, CausalQuestion, EventNames, move_questions, question_and_answer,
+};
 
 use combined::Source;
 use lightcone_base::format::{format_amount, format_ms};
@@ -36,7 +38,7 @@ pub struct ReportInput {
     pub title: String,
     pub name: String,
     pub caption: String,
-    /// Pairs of [event names](event_name). Unlike record ids, they survive most edits of the run.
+    /// Pairs of [event names](event_name). [`move_questions`] finds them in an edited run.
     /// [`CausalQuestion::to_entry`] gives the entries for questions other than "is a → b?".
     pub questions: Vec<[String; 2]>,
 }

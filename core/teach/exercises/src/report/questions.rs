@@ -3,7 +3,8 @@
 use super::{answer_happened_before, find_event, format_question};
 use lightcone_base::clock::Relation;
 use lightcone_diagram::{DiagramIndex, display_event_name, drawn_event_name, event_name, tooltips};
-use lightcone_engine::Run;
+use lightcone_engine::{Attribution, Run};
+use lightcone_scenario::Remark;
 use lightcone_trace::causality::{self, Cut};
 use lightcone_trace::{MessageId, RecordId};
 
@@ -234,6 +235,26 @@ pub(super) fn events_in_questions(run: &Run, questions: &[[String; 2]]) -> Vec<R
     events.sort_unstable();
     events.dedup();
     events
+}
+
+/// Makes the questions about a run name the same events in an edited version of it. An event that is
+/// gone gets a name that no other can have, so its question stays without an answer.
+pub fn move_questions(questions: &mut [[String; 2]], old: &Run, new: &Run) {
+    let [old_events, new_events] = [old, new].map(Attribution::of);
+    let moved = |name: &str| {
+        let Some(id) = find_event(old, name) else {
+            return name.to_string();
+        };
+        let mut place = Remark::default();
+        old_events.attach(&mut place, id);
+        let new_name = new_events
+            .event_of(&place)
+            .and_then(|id| event_name(new, id));
+        new_name.unwrap_or_else(|| format!("{} (removed)", EventNames::as_drawn(old).name(id)))
+    };
+    for names in questions.iter_mut().flatten() {
+        *names = Vec::from_iter(names.lines().map(moved)).join("\n");
+    }
 }
 
 /// An entry of [`ReportInput::questions`](super::ReportInput::questions) as a sentence, with its
