@@ -15,7 +15,7 @@ pub mod jobs;
 mod keys;
 mod messages;
 mod notices;
-mod open_run;
+pub(crate) mod open_run;
 pub mod panel_layout;
 pub mod parts;
 pub mod platform;

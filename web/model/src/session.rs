@@ -24,6 +24,10 @@ pub use command::{LiveCommand, PlayerCommand, ViewCommand};
 pub use document::branch_tree::saved::SavedSession;
 pub(crate) use document::branch_tree::saved::WorkLink;
 pub use document::branch_tree::{Branch, BranchId, BranchTree, CompareTarget, NAME_CHARS_MAX};
+pub(crate) use document::commands::edit_command;
+pub use document::commands::{
+    CommandEdit, RunAction, actions_at, actions_of_message, actions_of_step,
+};
 pub use document::compare_settings;
 pub use document::comparison::{Comparison, FirstDifference, unique_records};
 pub use document::debugger::{Debugger, ProcessVariables};
@@ -31,10 +35,11 @@ pub use document::drawing::{
     DrawCommand, LanePoint, can_draw, first_free_point, lane_point_of, message_text,
     unused_message_text,
 };
-pub use document::editing::{CommandEdit, NameTarget};
+pub use document::editing::NameTarget;
 pub use document::holding::{HeldMessage, held_messages_to, message_route};
 pub(crate) use document::planned_actions::action_label;
 pub use document::planned_actions::{ActionRow, network_change_name, parse_millis_as_us};
+pub use document::step_texts::{StepEdit, lost_texts};
 pub(crate) use document::undo::Typing;
 pub use document::undo::UndoHistory;
 pub use document::{Document, RecordIdsCacheKey, ScenarioCacheKey};
@@ -55,7 +60,7 @@ pub use view::question::QuestionState;
 pub use view::rows::RowsRoom;
 pub use view::search::SearchState;
 pub use view::selection::Selection;
-pub use view::story::{StepEdit, StoryState, StoryStep};
+pub use view::story::{StoryState, StoryStep};
 pub use view::viewport::Viewport;
 pub use viewer::Viewer;
 

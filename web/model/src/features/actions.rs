@@ -147,7 +147,9 @@ pub(crate) fn set_network(page: &mut Page, change: LinkChange, name: &str) {
 
 pub(crate) fn replay_with_network(page: &mut Page, change: LinkChange, name: &str) {
     let previous_branch = page.store.read().document.tree().current().id;
-    page.store.change(|s| s.replay_with_network(change, name));
+    if let Err(error) = page.store.change(|s| s.replay_with_network(change, name)) {
+        return page.notices.error(to_sentence(&error.message));
+    }
     page.throttle.restart_clock();
     let effect = format!("The run plays again with {name}.");
     branches::announce_new_branch(page, previous_branch, Some(effect));

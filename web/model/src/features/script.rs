@@ -7,10 +7,12 @@ pub(crate) use handlers::{
     after_change, handle, refuse_if_faulty, restore, show, show_faulty_text,
 };
 
+use crate::page::command::MenuTarget;
 use crate::session::{CommandEdit, NameTarget};
 use lightcone_protocol::Lab;
 use lightcone_scenario::Scenario;
 use lightcone_script::{Correction, ScriptError};
+use lightcone_trace::RecordId;
 use std::rc::Rc;
 
 /// More processes are rarely wanted, and can be set afterwards.
@@ -74,8 +76,10 @@ pub enum ScriptCommand {
     Select(usize),
     Hold(bool),
     Rename(NameTarget, String),
-    /// Changes the command that starts at this byte.
-    EditCommand(usize, CommandEdit),
+    /// Edits the action with this first record.
+    EditCommand(RecordId, CommandEdit),
+    /// Removes the first of the actions behind an event, an arrow or a step.
+    RemoveAt(MenuTarget),
 }
 
 /// When a line of the script starts.

@@ -15,12 +15,14 @@ use crate::features::start::WorkCommand;
 use crate::features::{
     branches, challenge, documents, explore, guide, history_check, imported, log_viewer, program,
 };
-use crate::session::{self, DrawnArrow, LiveCommand, NameTarget, PlayerCommand, ViewCommand};
+use crate::session::{
+    self, DrawnArrow, LiveCommand, NameTarget, PlayerCommand, RunAction, Session, ViewCommand,
+};
 use lightcone_engine::Run;
 use lightcone_protocol::LaneRequest;
 use lightcone_spec::{LabSpec, LabSummary, LinkChange};
 use lightcone_trace::frame::Status;
-use lightcone_trace::{Action, MessageChange, MessageId, NodeId};
+use lightcone_trace::{Action, MessageChange, MessageId, NodeId, RecordId};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RunDialog {
@@ -207,6 +209,14 @@ pub enum MenuTarget {
     LinkFaults(u16, u16),
     /// The field for a new name.
     Name(NameTarget),
+    /// The actions behind an event.
+    Event(RecordId),
+    /// The actions that a step tells.
+    Step(usize),
+    /// The form for the action with this first record.
+    ChangeAction(RecordId),
+    /// The form for requests of several processes.
+    AtOnce,
 }
 
 impl MenuTarget {
@@ -215,11 +225,32 @@ impl MenuTarget {
         let has_node = |node: NodeId| usize::from(node) < run.names().len();
         match self {
             MenuTarget::Node(node) | MenuTarget::Name(NameTarget::Process(node)) => has_node(node),
-            MenuTarget::Name(NameTarget::Event(id)) => id < run.trace().len(),
+            MenuTarget::Name(NameTarget::Event(id))
+            | MenuTarget::Event(id)
+            | MenuTarget::ChangeAction(id) => id < run.trace().len(),
+            MenuTarget::Step(_) | MenuTarget::AtOnce => true,
             MenuTarget::Message(id, _) => id < run.trace().message_count(),
             MenuTarget::RequestOptions(DrawnArrow { from, to, .. })
             | MenuTarget::Link(from, to)
             | MenuTarget::LinkFaults(from, to) => has_node(from.max(to)),
+        }
+    }
+
+    pub fn is_form(self) -> bool {
+        matches!(
+            self,
+            MenuTarget::Link(..) | MenuTarget::ChangeAction(_) | MenuTarget::AtOnce
+        )
+    }
+
+    /// The actions that the menu offers to edit. `None` for a menu that is about something else.
+    pub fn actions(self, s: &Session) -> Option<Vec<RunAction>> {
+        match self {
+            _ if !self.exists_in(s.run()) => None,
+            MenuTarget::Event(id) => Some(session::actions_at(s, id)),
+            MenuTarget::Message(id, _) => Some(session::actions_of_message(s, id)),
+            MenuTarget::Step(index) => Some(session::actions_of_step(s, index)),
+            _ => None,
         }
     }
 }

@@ -1,9 +1,9 @@
 //! Keyboard shortcuts, modelled on video players.
 
-use super::Page;
-use super::command::{Command, LayoutCommand};
+use super::command::{Command, LayoutCommand, MenuTarget};
 use super::panel_layout::MainArea;
 use super::screen::ScreenCommand;
+use super::{Page, PageMode};
 use crate::features::actions::lane_actions::next_request;
 use crate::features::branches::{self, BranchCommand};
 use crate::features::imported::{self, ImportedFile};
@@ -74,10 +74,37 @@ impl Page {
         if let Some(command) = branches::command_for_key(self, press) {
             return Some(Command::Branch(command));
         }
+        if matches!(key, "Delete" | "Backspace") {
+            return self.delete_command(press);
+        }
         if self.is_key_taken(press) {
             return None;
         }
         self.global_shortcut(press)
+    }
+
+    /// Removes the action of the open menu or of the selected event.
+    fn delete_command(&self, press: &KeyPress) -> Option<Command> {
+        // A key that is held down must not empty the run.
+        if press.target.is_text_input
+            || press.is_repeat
+            || self.dialogs.help_open
+            || self.mode != PageMode::Normal
+        {
+            return None;
+        }
+        let s = self.store.read();
+        let selected = s.view.selection.selected()[0].map(MenuTarget::Event);
+        let target = self
+            .dialogs
+            .context_menu
+            .map(|menu| menu.target)
+            .or(selected);
+        let in_drawing = s
+            .view
+            .delete_selected_command(&s.document)
+            .map(Command::Draw);
+        in_drawing.or(target.map(|target| ScriptCommand::RemoveAt(target).into()))
     }
 
     /// Handles Escape, which ends one thing at a time. Cancels a drag at once, and returns the
@@ -170,12 +197,6 @@ impl Page {
             {
                 LiveCommand::KeepRunning.into()
             }
-            "Delete" | "Backspace" => Command::Draw(
-                self.store
-                    .read()
-                    .view
-                    .delete_selected_command(&self.store.read().document)?,
-            ),
             "r" => Command::View(ViewCommand::ToggleRoutine),
             "o" => Command::View(ViewCommand::ToggleGap(None)),
             "/" => Command::Screen(ScreenCommand::Search { open: true }),

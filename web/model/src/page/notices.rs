@@ -98,6 +98,16 @@ impl Notices {
         self.timer = Some(self.platform.set_timeout(ms, Message::NoticeExpired));
     }
 
+    /// Appends what follows from the notice's own subject, unless it is an error.
+    pub(crate) fn add_consequences(&mut self, mut sentences: Vec<String>) {
+        if !self.is_error {
+            sentences.splice(..0, self.text.take());
+            self.add_warnings(sentences);
+            // On a phone, it covers the menus.
+            self.expire_in(2 * NOTICE_DURATION_MS);
+        }
+    }
+
     /// Prepends warnings to the notice, unless it is an error. It then stays until it is dismissed
     /// or replaced.
     pub(crate) fn add_warnings(&mut self, mut warnings: Vec<String>) {

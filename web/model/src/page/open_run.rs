@@ -18,7 +18,7 @@ use lightcone_split::split_point;
 use std::rc::Rc;
 
 /// The notice's button after a run was replaced.
-const UNDO_BUTTON: (&str, Command) = ("Undo", Command::Branch(BranchCommand::Undo));
+pub(crate) const UNDO_BUTTON: (&str, Command) = ("Undo", Command::Branch(BranchCommand::Undo));
 
 impl Page {
     /// Shows another item, with its own undo history.
@@ -59,13 +59,13 @@ impl Page {
         }
         let is_other_run = session.document.tree().original_scenario
             != self.store.read().document.tree().original_scenario;
-        let has_script = session.document.has_script();
+        let shows_script = session.document.has_script() && !session.view.hides_script;
         self.store.change(|s| s.replace(session, undo_label));
         self.uncover_diagram();
         if is_other_run {
             // The details of a violation would now be those of another run.
             self.screen.collapse(Section::Rules);
-            script::show(self, has_script);
+            script::show(self, shows_script);
         }
         self.throttle.restart_clock();
     }

@@ -1,6 +1,6 @@
 //! Says which parts of a split build a link or a command needs.
 //!
-//! The *shell* is the code that the page downloads first. It can play a run and act on it. A *part*
+//! The *shell* is the code that the page downloads first. It can play a run. A *part*
 //! is code that follows later: each lab, each constant of [`Part`], and all other tools.
 
 use super::command::{InterpreterNeed, Policy};
@@ -151,7 +151,7 @@ pub(crate) fn for_policy(policy: &Policy, session: &Session, platform: &dyn Plat
     if runs_python {
         parts.push(Part::Interpreter);
     }
-    if session.is_holding() {
+    if policy.uses_script || session.is_holding() {
         parts.push(Part::SCRIPT);
     }
     parts.extend(policy.part);

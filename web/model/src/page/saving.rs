@@ -180,6 +180,7 @@ fn has_own_words(scenario: &Scenario, original: &Scenario) -> bool {
         || scenario.title != original.title
         || scenario.has_user_names()
         || !scenario.own_steps().is_empty()
+        || !scenario.remarks().is_empty()
         || scenario.replacements() != original.replacements()
         || scenario.faulty_script().is_some()
 }

@@ -3,6 +3,7 @@
 pub(super) mod acting;
 pub(super) mod branch_tree;
 mod branching;
+pub(super) mod commands;
 pub mod compare_settings;
 pub(super) mod comparison;
 pub(super) mod cursor;
@@ -16,6 +17,7 @@ pub(super) mod planned_actions;
 mod rebuild;
 mod script;
 mod script_editing;
+pub(super) mod step_texts;
 pub(super) mod undo;
 
 use super::{BranchId, BranchTree, Comparison, Session, WorkLink};
@@ -116,16 +118,8 @@ impl Document {
         self.tree.rename(id, name);
     }
 
-    pub(super) fn remove_planned_actions(&mut self, indices: &[usize]) {
-        self.run.remove_planned_actions(indices);
-    }
-
     pub(super) fn is_guide_acting(&self) -> bool {
         self.is_guide_acting
-    }
-
-    pub(super) fn is_api_acting(&self) -> bool {
-        self.is_api_acting
     }
 
     pub(super) fn is_user_acting(&self) -> bool {

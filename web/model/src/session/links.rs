@@ -48,6 +48,7 @@ pub(crate) const AXIS_NAMES: [(Axis, &str); 4] = [
 ];
 /// Whether an edited run is shown as rows, by the names in a link.
 const DIRECTION_NAMES: [(bool, &str); 2] = [(false, "right"), (true, "down")];
+const CLOSED_PANEL: &str = "closed";
 /// The key of the selection.
 pub(super) const SELECTION_KEY: &str = "i";
 
@@ -60,7 +61,7 @@ type SettingParser = fn(&mut Viewer, Option<&str>) -> bool;
 
 /// The settings by key, in the order in which they are applied. The order matters: a change of axis
 /// resets the window, for example.
-const SETTING_PARSERS: [(&str, SettingParser); 17] = [
+const SETTING_PARSERS: [(&str, SettingParser); 18] = [
     ("l", apply_labels_setting),
     ("a", apply_axis_setting),
     ("p", migrations::apply_speed_setting),
@@ -74,6 +75,7 @@ const SETTING_PARSERS: [(&str, SettingParser); 17] = [
     ("dir", apply_kept_direction_setting),
     ("idle", apply_kept_hidden_setting),
     ("open", apply_kept_groups_setting),
+    ("panel", apply_panel_setting),
     ("q", apply_search_setting),
     ("r", apply_detail_setting),
     ("d", migrations::apply_direction_setting),
@@ -210,7 +212,8 @@ impl Session {
     /// The view settings. Always: `l` clock labels, `a` axis, `w` window, `f` follow, `h` hidden
     /// kinds. Unless default: `pace`, `o` lane order, `c` collapsed lanes, `g`
     /// toggled groups, `r` detail, `q` search, `i` selection. For an edited run: `dir` its
-    /// direction, `idle` its hidden lanes, `open` its expanded groups.
+    /// direction, `idle` its hidden lanes, `open` its expanded groups, `panel` whether its script is
+    /// shown.
     pub fn view_settings(&self) -> ViewSettings {
         let labels = name_of(&CLOCK_LABEL_NAMES, self.view.detail.clock_labels());
         let axis = name_of(&AXIS_NAMES, self.view.viewport.axis());
@@ -250,6 +253,11 @@ impl Session {
         let direction = self.view.kept_direction().map_or("", |is_rows| {
             name_of(&DIRECTION_NAMES, is_rows && !self.player.has_been_live())
         });
+        let panel = if self.view.hides_script {
+            CLOSED_PANEL
+        } else {
+            ""
+        };
         let kept = self.view.lane_settings.kept.clone().unwrap_or_default();
         let optional = [
             (
@@ -264,6 +272,7 @@ impl Session {
             ("c", format_lanes(self.view.lane_settings.collapsed())),
             ("g", format_lanes(self.view.lane_settings.toggled_groups())),
             ("dir", direction.into()),
+            ("panel", panel.into()),
             ("idle", format_lanes(&kept.hidden)),
             ("open", format_lanes(&kept.expanded)),
             ("r", self.view.detail_setting().into()),
@@ -524,6 +533,11 @@ fn apply_kept_groups_setting(s: &mut Viewer, value: Option<&str>) -> bool {
         kept.expanded = expanded;
     }
     is_valid
+}
+
+fn apply_panel_setting(s: &mut Viewer, value: Option<&str>) -> bool {
+    s.view_mut().hides_script = value == Some(CLOSED_PANEL);
+    value.is_none_or(|value| value == CLOSED_PANEL)
 }
 
 fn apply_search_setting(s: &mut Viewer, value: Option<&str>) -> bool {

@@ -7,14 +7,17 @@ pub use subjects::Subjects;
 
 use super::{Session, action_label};
 use lightcone_base::format::identifier_to_words;
-use lightcone_base::json::{JsonObject, Payload, quote};
+use lightcone_base::json::{JsonObject, JsonValue, Payload, quote};
 use lightcone_base::sort::{set_of, sort_by_key};
 use lightcone_engine::Run;
 use lightcone_protocol::LaneRequest;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{Meaning, Operation, Param, ParamType, Value};
 use lightcone_trace::frame::Status;
-use lightcone_trace::{Action, MessageChange, MessageSelector, NodeId, RequestAction};
+use lightcone_trace::{
+    Action, ActionTime, MessageChange, MessageSelector, NodeId, PlannedAction, RequestAction,
+};
+use std::collections::BTreeMap;
 use subjects::{subject_param, used_subjects};
 
 /// An arrow that the user has drawn from one lane to another.
@@ -317,6 +320,65 @@ fn unused_payload(scenario: &Scenario, param: &Param, default: &str) -> Option<S
     std::iter::once(default.to_string())
         .chain(numbered)
         .find(|text| !used.contains(text))
+}
+
+/// Requests for one instant, whose payloads tell their messages apart.
+pub fn with_distinct_payloads(scenario: &Scenario, mut requests: Vec<Action>) -> Vec<Action> {
+    let mut scenario = scenario.clone();
+    for action in &mut requests {
+        if let Action::Request(request) = action {
+            for param in request.operation.args {
+                let text = payload_text(request, param.name).unwrap_or_default();
+                let unused =
+                    unused_payload(&scenario, param, &text).filter(|unused| *unused != text);
+                if let Some(Ok(payload)) =
+                    unused.map(|unused| Payload::from_json(&input_to_json(&unused)))
+                {
+                    request.args.set(param.name, Value::Json(payload));
+                }
+            }
+        }
+        let when = ActionTime::At(scenario.until_us);
+        scenario.acts.push(PlannedAction {
+            when,
+            act: action.clone(),
+        });
+    }
+    requests
+}
+
+/// A request's arguments as the user would type them, by their names.
+pub fn argument_texts(request: &RequestAction, names: &[String]) -> BTreeMap<&'static str, String> {
+    let mut object = JsonObject::new();
+    request
+        .args
+        .write(request.operation.args, names, &mut object);
+    let json = object.end();
+    let text = |param: &Param| {
+        let value = JsonValue::parse(&json)
+            .ok()?
+            .object()
+            .ok()?
+            .take(param.name)?
+            .payload()
+            .ok()?;
+        // A text that looks like a number needs its quotes.
+        let is_plain =
+            param.takes != ParamType::Json || input_to_json(&value.display_text()) == value.json();
+        Some(if is_plain {
+            value.display_text()
+        } else {
+            value.json().into()
+        })
+    };
+    let args = request.operation.args.iter();
+    args.map(|param| {
+        (
+            param.name,
+            text(param).unwrap_or_else(|| default_text(param)),
+        )
+    })
+    .collect()
 }
 
 /// The text of a request's argument, or of its default. `None` if it has no such argument.

@@ -48,6 +48,8 @@ pub struct View {
     card_positions: Vec<Option<Point>>,
     /// Whether the user has chosen to draw in the diagram.
     drawing: bool,
+    /// Whether the run has a script, and the user has left its panel closed.
+    pub(crate) hides_script: bool,
 
     pub selection: Selection,
     pub search: Option<SearchState>,
@@ -75,6 +77,7 @@ impl View {
             lane_settings: LaneSettings::default(),
             card_positions: Vec::new(),
             drawing: false,
+            hides_script: false,
             selection: Selection::default(),
             search: None,
             cut: None,

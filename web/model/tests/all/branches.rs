@@ -17,7 +17,7 @@ use serde_json::json;
 #[test]
 fn acting_at_an_earlier_time_creates_a_branch_and_keeps_the_original_run() {
     let mut tab = branched();
-    assert_contains(tab.notice(), "Result at 104 ms: refused: P2 is down");
+    assert_contains(tab.notice(), "This change drops 1 action: “P2: local”.");
     assert_contains(tab.notice(), "The original run is kept as “main”.");
     assert_eq!(branch_names(&tab), ["main", CRASH_BRANCH]);
     assert_eq!(tab.session().document.tree().current().forked_at_us, 60_000);
@@ -33,7 +33,7 @@ fn acting_at_an_earlier_time_creates_a_branch_and_keeps_the_original_run() {
 fn acting_at_the_latest_time_extends_the_branch_and_keeps_scheduled_actions() {
     let mut tab = Tab::at_start("vector-clocks", "textbook");
     pause_at_ms(&mut tab, 60.0);
-    crash(&mut tab, "P3");
+    tab.perform("P3 local");
     assert_eq!(branch_names(&tab), ["main"]);
     assert_eq!(action_count(&tab), 10);
 }

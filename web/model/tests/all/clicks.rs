@@ -80,7 +80,10 @@ fn a_crash_stays_after_its_event_when_the_script_grows() {
         tab.run(PlayerCommand::SeekEvent(record_id(delivery.unwrap())).into());
         tab.act(&json!({"crash": {"node": "w1"}}));
         tab.go_to_end();
-        assert_contains(&script_text(&tab), "after w1 receive Deliver tea: crash w1");
+        assert_contains(
+            &script_text(&tab),
+            "as soon as w1 receive Deliver tea: crash w1",
+        );
 
         let before = fields(&tab, "crash", "id");
         append(&mut tab, "b4 join");
@@ -94,7 +97,7 @@ fn a_crash_stays_after_its_event_when_the_script_grows() {
         }
         assert_contains(
             &script_text(&tab),
-            "after Bea receive Deliver tea: crash Bea",
+            "as soon as Bea receive Deliver tea: crash Bea",
         );
     }
 }
@@ -230,7 +233,7 @@ fn a_consumer_without_automatic_acks_gets_the_time_to_send_one() {
     click_request(&mut tab, "w1", 0);
     assert_contains(tab.notice(), "w1 can now acknowledge its last message.");
     click_request(&mut tab, "w1", 1);
-    assert_contains(&script_text(&tab), "\nafter w1 ");
+    assert_contains(&script_text(&tab), "\nas soon as w1 reply: ");
 
     // The ack still follows the delivery when that comes later.
     let slower = script_text(&tab).replace("auto_ack=false", "auto_ack=false network.delay=25");

@@ -125,7 +125,7 @@ fn a_message_that_has_arrived_is_dropped_in_a_new_branch() {
             .tree()
             .current()
             .name
-            .starts_with("drop message \"m1\"")
+            .starts_with("drop m1 to ")
     );
     assert!(tab.session().player.playback.is_playing());
     tab.go_to_end();

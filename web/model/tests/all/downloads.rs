@@ -22,7 +22,7 @@ fn finish_downloads(tab: &mut Tab, succeeded: bool) {
 }
 
 #[test]
-fn every_lab_plays_takes_an_action_and_is_shared_with_only_its_own_part() {
+fn every_lab_plays_takes_an_action_and_is_shared_with_only_its_own_part_and_the_scripts() {
     for id in LABS.iter().map(|lab| lab.spec().id) {
         let mut tab = Tab::open(&format!("#lab={id}"));
         tab.wait_ms(500.0);
@@ -34,9 +34,11 @@ fn every_lab_plays_takes_an_action_and_is_shared_with_only_its_own_part() {
             "{id}"
         );
         for tab in [Tab::open(&tab.share()), tab] {
-            let mut expected = vec![Part::Named(id)];
+            let mut expected = vec![Part::Named(id), Part::SCRIPT];
             expected.extend(tab.page.shows_rows().then_some(Part::ROWS));
-            assert_eq!(*tab.browser.network.downloaded.borrow(), expected);
+            let mut downloaded = tab.browser.network.downloaded.borrow().clone();
+            downloaded.sort_by_key(|part| *part == Part::ROWS);
+            assert_eq!(downloaded, expected);
         }
     }
 }
@@ -70,7 +72,10 @@ fn the_latest_command_waits_while_the_run_can_still_be_viewed() {
 #[test]
 fn an_action_that_waits_for_the_interpreter_keeps_its_time() {
     let mut tab = open_slowly("#lab=program/paxos");
-    tab.browser.network.downloaded.replace(vec![Part::PROGRAM]);
+    tab.browser
+        .network
+        .downloaded
+        .replace(vec![Part::PROGRAM, Part::SCRIPT]);
     tab.wait_ms(1_000.0);
     assert!(tab.session().player.playback.is_playing());
     let clicked_us = tab.session().player.playback.view_us() as u64;

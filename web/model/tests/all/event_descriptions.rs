@@ -45,7 +45,8 @@ fn a_request_its_messages_and_its_result_are_told_in_plain_words() {
 #[test]
 fn refusals_and_violations_show_neither_json_nor_ids() {
     let mut tab = Tab::at_end("zk-lock", "intro");
-    request(&mut tab, "c1", "unlock", &json!({"path": "/lock"}));
+    let text = tab.session().script_text() + "c1 unlock /lock";
+    tab.run(lightcone_model::features::script::ScriptCommand::Edit(text).into());
     assert_eq!(
         why(&tab, "refused").0,
         "c1's request to release the lock is refused: c1 is down"

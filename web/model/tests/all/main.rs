@@ -9,6 +9,7 @@ mod tab;
 
 mod arrangement;
 mod branches;
+mod changing_runs;
 mod clicks;
 mod clocks;
 mod commentary;
@@ -50,6 +51,7 @@ mod presenting;
 mod program_tests;
 mod programs;
 mod questions;
+mod random_changes;
 mod random_editing;
 mod released;
 mod reports;

@@ -17,7 +17,7 @@ use lightcone_model::features::script::{ProcessCount, ScriptCommand, empty_scrip
 use lightcone_model::features::start::WorkCommand;
 use lightcone_model::page::command::Command;
 use lightcone_model::persistence::work::Kind;
-use lightcone_model::session::{CommandEdit, NameTarget, PlayerCommand, StepEdit};
+use lightcone_model::session::{CommandEdit, NameTarget, PlayerCommand, StepEdit, actions_of_step};
 use lightcone_protocol::DynamicRole;
 use lightcone_script::experiment::Edit;
 use lightcone_spec::{Delay, LinkChange};
@@ -40,14 +40,19 @@ fn request_times_ms(tab: &Tab) -> Vec<f64> {
 }
 
 fn edit_action(tab: &mut Tab, text: &str, change: CommandEdit) {
-    let offset = tab.session().script_text().find(text).unwrap();
-    let is_offered = |step| {
-        let commands = tab.session().commands_of_step(step);
-        commands.iter().any(|command| command.span.start == offset)
-    };
-    let steps = 0..tab.session().view.story.steps().len();
-    assert_eq!(steps.filter(|&step| is_offered(step)).count(), 1);
-    tab.run(ScriptCommand::EditCommand(offset, change).into());
+    let session = tab.session();
+    let script = session.script().unwrap();
+    let offset = script.text().find(text).unwrap();
+    let command = script
+        .placements
+        .iter()
+        .find(|command| command.span.start == offset);
+    let record = command.unwrap().record(session.run()).unwrap();
+    let steps = 0..session.view.story.steps().len();
+    let offered = steps.flat_map(|step| actions_of_step(&session, step));
+    assert_eq!(offered.filter(|action| action.record == record).count(), 1);
+    drop(session);
+    tab.run(ScriptCommand::EditCommand(record, change).into());
 }
 
 fn replay_with(tab: &mut Tab, change: LinkChange) {

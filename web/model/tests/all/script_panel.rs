@@ -218,6 +218,7 @@ fn drawing_keeps_rows_and_the_names_of_events() {
         to,
         text: "new".into(),
     }));
+    assert_eq!(tab.notice(), "");
     tab.run(Command::SetSetupField("processes", "1".into()));
     assert_contains(tab.notice(), "there is no process for \"B\"");
     assert_eq!(
@@ -269,17 +270,17 @@ fn lines_that_start_after_a_reply_make_a_buffered_write() {
         "Line 4 waited for a delayed message from ",
     );
     choose_start(&mut tab, 4, Start::AfterReply);
-    choose_start(&mut tab, 6, Start::AfterReply);
+    choose_start(&mut tab, 5, Start::AfterReply);
     assert!(measure(&tab, "hold-back-time") > Some(0));
     let starts = panel(&tab).starts;
     assert_eq!(
         Vec::from_iter(starts.iter().map(|start| (start.line, start.at_us))),
-        [(2, 0), (3, 10_000), (5, 31_000), (7, 52_000)]
+        [(2, 0), (3, 10_000), (4, 30_000), (5, 50_000)]
     );
     assert!(starts.iter().all(|start| start.waited_for.is_none()));
 
-    choose_start(&mut tab, 7, Start::PlayedOut);
     choose_start(&mut tab, 5, Start::PlayedOut);
+    choose_start(&mut tab, 4, Start::PlayedOut);
     assert_eq!(panel(&tab).text, SLOW_LINK);
 }
 
@@ -303,7 +304,7 @@ fn a_choice_replaces_the_time_of_a_line_and_keeps_comments() {
     ] {
         let mut tab = started(text);
         choose_start(&mut tab, line, Start::Together);
-        assert_eq!(panel(&tab).text, "P1 local\nwait 0\nP2 local # é", "{text}");
+        assert_eq!(panel(&tab).text, "P1 local & P2 local # é\n", "{text}");
     }
 }
 

@@ -251,6 +251,7 @@ impl ReportEditor {
             }
             (ReportEdit::ReplaceWithCurrent, Some(section)) => {
                 if let Some(current) = self.current.clone() {
+                    section.move_questions_to(&current, &*self.platform);
                     section.content = current.content;
                     section.link_fragment = current.link_fragment;
                 }

@@ -3,23 +3,27 @@
 use super::{LineStart, ScriptCommand, ScriptView};
 use crate::features::log_viewer::to_sentence;
 use crate::features::{actions, program};
+use crate::page::command::MenuTarget;
+use crate::page::open_run::UNDO_BUTTON;
 use crate::page::parts::Part;
 use crate::page::platform::Region;
 use crate::page::screen::Sheet;
 use crate::page::{Page, PageMode};
 use crate::persistence::migrations;
 use crate::persistence::storage::Storage;
-use crate::session::Session;
+use crate::session::{self, CommandEdit, Session};
 use lightcone_base::format::{pluralize, shorten};
 use lightcone_diagram::unmatched_labels;
 use lightcone_protocol::episodes::join_with_and;
 use lightcone_scenario::Scenario;
 use lightcone_script::{self as script, CompiledScript, Correction, ScriptError};
 use lightcone_split::split_point;
+use lightcone_trace::RecordId;
 use std::rc::Rc;
 
 /// A notice names this many dropped actions, and counts the rest.
 const DROPPED_NAMED_MAX: usize = 4;
+const LABEL_CHARS_MAX: usize = 50;
 
 /// What is wrong with a text. It is computed, and kept only because that is slow.
 struct Diagnosis {
@@ -191,17 +195,45 @@ pub(crate) fn handle(page: &mut Page, command: ScriptCommand) {
             let s = page.store.read();
             page.script.is_open |= holds && s.document.program().is_none() && !s.stays_live();
         }
-        ScriptCommand::EditCommand(offset, change) => {
-            page.notices.dismiss();
-            if let Err(problem) = page.store.change(|s| s.edit_command(offset, change)) {
-                page.notices.error(to_sentence(&problem));
-            }
-        }
+        ScriptCommand::EditCommand(record, change) => edit_command(page, record, change),
+        ScriptCommand::RemoveAt(target) => remove_at(page, target),
         ScriptCommand::Rename(target, name) => match page.store.change(|s| s.rename(target, &name))
         {
             Ok(()) => page.dialogs.context_menu = None,
             Err(error) => page.notices.error(to_sentence(&error.message)),
         },
+    }
+}
+
+fn edit_command(page: &mut Page, record: RecordId, change: CommandEdit) {
+    let removes = change == CommandEdit::Remove;
+    page.notices.dismiss();
+    match page
+        .store
+        .change(|s| session::edit_command(s, record, change))
+    {
+        Ok(label) if removes => {
+            page.notices
+                .info(format!("Removed “{}”.", shorten(&label, LABEL_CHARS_MAX)));
+            page.notices.add_button(UNDO_BUTTON);
+        }
+        Ok(_) => {}
+        // The form stays open, so that its values can be corrected.
+        Err(problem) => return page.notices.error(to_sentence(&problem)),
+    }
+    page.dialogs.context_menu = None;
+}
+
+fn remove_at(page: &mut Page, target: MenuTarget) {
+    let Some(actions) = target.actions(&page.store.read()) else {
+        return;
+    };
+    let action = actions.first();
+    match action {
+        Some(action) => edit_command(page, action.record, CommandEdit::Remove),
+        None => page
+            .notices
+            .info("Only actions can be removed, and the protocol has done this by itself.".into()),
     }
 }
 
@@ -283,7 +315,7 @@ pub(crate) fn refuse_if_faulty(page: &mut Page) -> bool {
     true
 }
 
-/// Opens the panel at the start, for a run with a script.
+/// Opens the panel at the start, for a run with a script, unless the user has left it closed.
 pub(crate) fn restore(page: &mut Page) {
     if page.on_start_screen {
         return;
@@ -298,7 +330,8 @@ pub(crate) fn restore(page: &mut Page) {
     // Someone who has only held messages in a program expects its code.
     let is_about_code = page.store.read().document.program().is_some()
         && page.store.read().document.tree().builtin_id.is_some();
-    if page.mode == PageMode::Normal && page.store.read().document.has_script() && !is_about_code {
+    let was_open = page.store.read().document.has_script() && !page.store.read().view.hides_script;
+    if page.mode == PageMode::Normal && was_open && !is_about_code {
         show(page, true);
     }
 }
@@ -339,21 +372,36 @@ pub(crate) fn after_change(page: &mut Page) {
         page.store.change(Session::update_script);
     }
     follow_faulty_script(page);
-    if !page.store.read().document.script.has_dropped_actions() {
+    let hides_script = page.store.read().document.has_script() && !page.script.is_open;
+    if page.mode == PageMode::Normal && hides_script != page.store.read().view.hides_script {
+        page.store
+            .view(|s| s.view_mut().hides_script = hides_script);
+    }
+    if !page.store.read().document.script.has_losses() {
         return;
     }
-    let dropped = page
-        .store
-        .change(|s| s.document.script.take_dropped_actions());
+    let (dropped, text_count) = page.store.change(|s| s.document.script.take_losses());
+    let mut warnings = Vec::from_iter((!dropped.is_empty()).then(|| describe_dropped(&dropped)));
+    match text_count {
+        0 => {}
+        1 => warnings.push("1 text of yours has lost its event. Edit the steps to move it.".into()),
+        count => warnings.push(format!(
+            "{count} texts of yours have lost their events. Edit the steps to move them."
+        )),
+    }
+    page.notices.add_consequences(warnings);
+}
+
+fn describe_dropped(dropped: &[String]) -> String {
     let named = dropped
         .iter()
         .take(DROPPED_NAMED_MAX)
-        .map(|command| format!("“{}”", shorten(command, 40)));
+        .map(|command| format!("“{}”", shorten(command, LABEL_CHARS_MAX)));
     let rest = (dropped.len() > DROPPED_NAMED_MAX)
         .then(|| format!("{} more", dropped.len() - DROPPED_NAMED_MAX));
     let count = pluralize(dropped.len() as u64, "action", "actions");
-    page.notices.add_warnings(vec![format!(
+    format!(
         "This change drops {count}: {}.",
         join_with_and(named.chain(rest))
-    )]);
+    )
 }

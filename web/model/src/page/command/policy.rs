@@ -80,6 +80,8 @@ pub(crate) struct Policy<'a> {
     pub subject: Subject,
     /// The part that has its handler and the components that it opens; `None` for the shell.
     pub part: Option<Part>,
+    /// Whether it reads or changes the run's script, and so needs that part too.
+    pub uses_script: bool,
     /// The text of a guide that it opens, which may need the parts of several labs.
     pub guide: Option<&'a str>,
     pub interpreter: InterpreterNeed,
@@ -100,6 +102,7 @@ const VIEWS: Policy = Policy {
     effect: Effect::Views,
     subject: Subject::Page,
     part: None,
+    uses_script: false,
     guide: None,
     interpreter: InterpreterNeed::ForOpenProgram,
     budget: ProgramBudget::Command,
@@ -113,9 +116,14 @@ const CHANGES: Policy = Policy {
     effect: Effect::Changes,
     ..VIEWS
 };
+/// Adds an action, or offers to edit one.
+const ACTS: Policy = Policy {
+    uses_script: true,
+    ..CHANGES
+};
 const EDITS_SCRIPT: Policy = Policy {
     effect: Effect::NeedsValidScript,
-    ..VIEWS
+    ..ACTS
 };
 /// Belongs to a tool, whose code arrives last.
 const TOOL: Policy = CHANGES.in_part(Part::All);
@@ -215,10 +223,10 @@ impl Command {
             Command::Action(_)
             | Command::Actions(..)
             | Command::LaneRequest(..)
-            | Command::RequestFromArrow { .. } => CHANGES.about(Process),
-            Command::ChangeSentMessage(..) | Command::SendAlongArrow(..) => CHANGES.about(Record),
-            Command::ActionJson(_) => CHANGES.about(Run),
-            Command::Situation(_) => CHANGES.about(Run).in_part(Part::DETAILS),
+            | Command::RequestFromArrow { .. } => ACTS.about(Process),
+            Command::ChangeSentMessage(..) | Command::SendAlongArrow(..) => ACTS.about(Record),
+            Command::ActionJson(_) => ACTS.about(Run),
+            Command::Situation(_) => ACTS.about(Run).in_part(Part::DETAILS),
             Command::SetNetwork(..) | Command::ReplayWithNetwork(..) | Command::ToggleSwitch(_) => {
                 EDITS_SCRIPT.about(Run)
             }
@@ -273,7 +281,12 @@ impl Command {
             // The page around the run.
             Command::Layout(command) => layout_policy(*command),
             Command::Screen(command) => screen_policy(command),
-            Command::Menu(Some(menu)) => CHANGES.about(menu_subject(menu.target)).needing_panels(),
+            Command::Menu(Some(menu)) => match menu_subject(menu.target) {
+                Record => ACTS.about(Record).needing_panels(),
+                subject @ (Subject::Page | Run | Process) => {
+                    CHANGES.about(subject).needing_panels()
+                }
+            },
             Command::Menu(None)
             | Command::CopyLink
             | Command::CopyLinkWithNotes
@@ -373,8 +386,13 @@ fn screen_policy(command: &ScreenCommand) -> Policy<'static> {
 
 fn menu_subject(target: MenuTarget) -> Subject {
     match target {
-        MenuTarget::Message(..) | MenuTarget::Name(NameTarget::Event(_)) => Subject::Record,
-        MenuTarget::Node(_)
+        MenuTarget::Message(..)
+        | MenuTarget::Name(NameTarget::Event(_))
+        | MenuTarget::Event(_)
+        | MenuTarget::Step(_)
+        | MenuTarget::ChangeAction(_) => Subject::Record,
+        MenuTarget::AtOnce
+        | MenuTarget::Node(_)
         | MenuTarget::Name(NameTarget::Process(_))
         | MenuTarget::RequestOptions(_)
         | MenuTarget::Link(..)
@@ -562,7 +580,9 @@ fn script_policy(command: &ScriptCommand) -> Policy<'static> {
         C::Rename(target, _) => EDITS_SCRIPT
             .about(menu_subject(MenuTarget::Name(*target)))
             .in_part(Part::All),
-        C::EditCommand(..) => EDITS_SCRIPT.about(Subject::Run).in_part(Part::All),
+        C::EditCommand(..) | C::RemoveAt(_) => {
+            EDITS_SCRIPT.about(Subject::Record).in_part(Part::All)
+        }
         C::Show { open: false } | C::Start(_) | C::Discard | C::Select(_) | C::Hold(_) => TOOL,
     }
 }

@@ -1,11 +1,11 @@
-//! Applies actions to the run, and continues playback until their consequences have played out.
+//! Performs actions, and continues playback until their consequences have played out.
+//!
+//! The user's actions are edits of the script. Only a live run, a guide and `window.lightcone` apply
+//! theirs to the simulator, at exact times.
 
 use super::effects::FirstEffect;
-use super::planned_actions::{
-    action_time_us, network_change_name, refused_actions, set_network_from_start,
-    with_stable_references, with_stable_references_where, without_settings,
-};
-use super::script::recompiled;
+use super::planned_actions::{action_time_us, network_change_name, with_stable_references_where};
+use super::script_editing::{self, acts_in_script};
 use crate::session::lookahead::blocking_interruption;
 use crate::session::player::live_speed::running_timeouts_us;
 use crate::session::{ActionRow, Document, Session, action_label};
@@ -14,8 +14,9 @@ use lightcone_diagram::DiagramIndex;
 use lightcone_engine::Run;
 use lightcone_protocol::InterruptionKind;
 use lightcone_scenario::Scenario;
-use lightcone_script::edit::with_changed_actions;
+use lightcone_script::ScriptError;
 use lightcone_spec::LinkChange;
+use lightcone_split::split_point;
 use lightcone_trace::{
     Action, ActionTime, MessageChange, MessageId, MessageSelector, PlannedAction,
 };
@@ -43,36 +44,6 @@ impl Document {
         let mut rows: Vec<ActionRow> = actions.iter().enumerate().map(row).collect();
         rows.sort_by_key(|r| r.at_us.unwrap_or(u64::MAX));
         rows
-    }
-
-    /// Removes the user's later actions that the run now refuses. Keeps those that the run `before`
-    /// the change also refused.
-    fn drop_impossible_actions(&mut self, before: &Run) {
-        let actions = &self.run.scenario().acts;
-        let user_added = self.tree.user_added_flags(actions);
-        let mut later = self.run.planned_action_indices();
-        later.retain(|index| user_added[*index]);
-        let Some(last_us) = later
-            .last()
-            .and_then(|last| action_time_us(&self.run, actions[*last].when))
-        else {
-            return;
-        };
-
-        let [refused_before, refused] =
-            [before, &self.run].map(|run| refused_actions(run.fork(), last_us));
-        later.retain(|index| {
-            refused.contains(&actions[*index]) && !refused_before.contains(&actions[*index])
-        });
-
-        let labels = later
-            .iter()
-            .map(|index| action_label(&self.run, &actions[*index].act))
-            .collect();
-        self.script.set_dropped(labels);
-        if !later.is_empty() {
-            self.run.remove_planned_actions(&later);
-        }
     }
 
     /// Removes the user's timed actions between the cursor and `until_us`.
@@ -125,12 +96,12 @@ impl Document {
     }
 
     /// Replaces the ids in later actions by times and link positions.
-    fn stabilise_later_actions(&mut self, is_by_user: bool, now_us: u64) {
+    fn stabilise_later_actions(&mut self) {
         let position = self.run.position();
-        let acts = with_stable_references_where(&self.run, |when, at_us| {
-            let follows_later_record = matches!(when, ActionTime::After(id) if id >= position);
-            follows_later_record || (is_by_user && at_us > now_us)
-        });
+        let acts = with_stable_references_where(
+            &self.run,
+            |when| matches!(when, ActionTime::After(id) if id >= position),
+        );
         if acts != self.run.scenario().acts {
             self.replace_run(Run::new(Scenario {
                 acts,
@@ -164,7 +135,8 @@ impl Session {
     /// Clears all faults and plays until the system is idle.
     pub fn settle(&mut self) {
         let label = action_label(self.run(), &Action::Settle);
-        if self.is_at_end() && self.try_acting_in_script(&[Action::Settle], &label) {
+        if acts_in_script(self) {
+            script_editing::act(self, &[Action::Settle], None, &label);
             return self.viewer().play_story();
         }
 
@@ -193,8 +165,8 @@ impl Session {
     /// Performs several actions at the same instant, as one undo step.
     pub(crate) fn apply_actions(&mut self, actions: Vec<Action>, label: &str) {
         self.viewer().cancel_long_seek();
-        if self.try_acting_in_script(&actions, label) {
-            return;
+        if acts_in_script(self) {
+            return script_editing::act(self, &actions, None, label);
         }
 
         let stands_still = self.stands_still();
@@ -202,7 +174,6 @@ impl Session {
         let should_compare = self.document.is_in_the_past() && !self.document.is_guide_acting;
         let first_record = self.run().position();
         self.before_action(label);
-        self.drop_unwanted_actions(&actions);
         prepare_later_actions(self, &actions);
 
         // Keep a copy of the run, to find out what the actions change. Fork only after the later
@@ -210,11 +181,6 @@ impl Session {
         let run_without_actions = should_compare.then(|| self.run().fork());
         let now_us = self.player.playback.now_us();
         self.document.simulate_actions(&actions, now_us);
-        if let Some(before) = &run_without_actions
-            && !self.document.is_api_acting
-        {
-            self.document.drop_impossible_actions(before);
-        }
         self.after_action();
 
         // Show the result.
@@ -261,18 +227,6 @@ impl Session {
         Ok(())
     }
 
-    pub(super) fn replace_actions(&mut self, actions: Vec<PlannedAction>, description: String) {
-        self.push_undo_step(description);
-        let mut scenario = self.run().scenario().clone();
-        for planned in &actions {
-            if let ActionTime::At(us) = planned.when {
-                scenario.until_us = scenario.until_us.max(us);
-            }
-        }
-        scenario.acts = actions;
-        self.replay(scenario);
-    }
-
     /// Attributes the changes in `change` to a guide.
     pub(crate) fn as_guide<T>(&mut self, change: impl FnOnce(&mut Session) -> T) -> T {
         self.document.is_guide_acting = true;
@@ -289,7 +243,7 @@ impl Session {
         // A live run gets its time when it goes on.
         let is_live =
             self.player.playback.is_live() || (self.player.has_been_live() && stands_still);
-        if !is_live && (stands_still || !self.is_ended_by_script()) {
+        if !is_live && !self.is_ended_by_script() {
             self.document
                 .extend_past_consequences(self.player.playback.now_us());
         }
@@ -306,44 +260,27 @@ impl Session {
     }
 
     /// Plays the run again as a branch in which a setting of the network holds from the start.
-    pub(crate) fn replay_with_network(&mut self, change: LinkChange, name: &str) {
+    #[split_point("script", Session)]
+    pub(crate) fn replay_with_network(
+        &mut self,
+        change: LinkChange,
+        name: &str,
+    ) -> Result<(), ScriptError> {
+        let (editor, _) = script_editing::editor(self)?;
+        let edited = editor.set_network(change)?;
         self.document.store_run_in_branch();
-        let original = self
-            .document
-            .undo_history
-            .before_network_changes(&self.document.tree)
-            .clone();
+        let history = &self.document.undo_history;
+        let original = history.before_network_changes(&self.document.tree).clone();
         self.push_undo_step(format!("replay with {name}"));
-        let had_script = self.document.has_script();
-        let mut scenario = self.with_roles_in_script(self.run().scenario().clone());
-        scenario.acts = with_stable_references(self.run(), 0);
-        set_network_from_start(&mut scenario, change);
-        if scenario.last_script().is_some()
-            && let Ok(script) = self.script()
-        {
-            let text = with_changed_actions(&script, &|action| without_settings(action, change));
-            scenario.set_script(Some(text));
-        }
-        let last_action_us = scenario
-            .acts
-            .iter()
-            .filter_map(|planned| action_time_us(self.run(), planned.when))
-            .max();
 
         // The change was meant for the variant, so the original does not keep it.
         self.document.tree = original;
         self.load_current_branch(0.0, None);
         self.document.fork(name, 0);
-        let (scenario, dropped) = recompiled(self.document.labs, scenario);
-        self.document.script.set_dropped(dropped);
-        self.document.replace_run(Run::new(scenario));
-        self.on_run_replaced(0.0, None);
-
-        if !had_script {
-            self.document
-                .extend_past_consequences(last_action_us.unwrap_or(0));
-        }
+        script_editing::load_script(self, edited.compiled, 0);
+        self.document.script.set_dropped(edited.dropped);
         self.viewer().play_story();
+        Ok(())
     }
 
     /// Switches to automatic steps from the cursor on, so that a new action gets a step even in a
@@ -403,9 +340,8 @@ fn extend_run(s: &mut Session) {
 /// Prepares the actions after the cursor for the insertion of `actions`, which renumbers later
 /// records and messages.
 ///
-/// Later actions normally stay, and are made independent of ids. Guides and `window.lightcone`
-/// leave the user's later actions in the old branch instead, because that is their released
-/// behaviour, unless `actions` only change messages.
+/// The user's later actions stay only in the old branch. A guide and `window.lightcone` keep them if
+/// they only change messages.
 fn prepare_later_actions(s: &mut Session, actions: &[Action]) {
     let trace = s.run().trace();
     if s.run().position() >= trace.len() {
@@ -414,14 +350,13 @@ fn prepare_later_actions(s: &mut Session, actions: &[Action]) {
     let simulated_us = trace.record(trace.len() - 1).at_us;
 
     let now_us = s.player.playback.now_us();
-    let is_by_user = s.document.is_user_acting();
     let only_changes_messages = actions
         .iter()
         .all(|action| matches!(action, Action::Message { .. }));
-    if is_by_user && s.player.has_been_live() {
+    if s.document.is_user_acting() {
         s.document.discard_live_future(now_us);
-    } else if is_by_user || only_changes_messages {
-        s.document.stabilise_later_actions(is_by_user, now_us);
+    } else if only_changes_messages {
+        s.document.stabilise_later_actions();
     } else {
         s.document.remove_user_actions_until(simulated_us);
     }

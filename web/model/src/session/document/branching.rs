@@ -2,7 +2,6 @@
 
 use super::planned_actions::with_stable_references;
 use super::rebuild::display_setting;
-use super::script::recompiled;
 use super::undo::{Typing, UndoStep};
 use crate::session::links::SELECTION_KEY;
 use crate::session::{
@@ -49,7 +48,7 @@ impl Document {
             }
             CompareTarget::Setting(field, json) => {
                 // Records and messages have other ids there.
-                scenario.acts = with_stable_references(&self.run, 0);
+                scenario.acts = with_stable_references(&self.run);
                 scenario = scenario.with_setup_field(field, json)?;
                 compare_settings::describe_differences(&scenario, self.run.scenario())
             }
@@ -63,7 +62,8 @@ impl Document {
                 scenario.title.clone()
             }
         };
-        Ok((name, recompiled(self.labs, scenario).0))
+        let recompiled = self.recompiled(scenario.clone());
+        Ok((name, recompiled.map_or(scenario, |(scenario, _)| scenario)))
     }
 
     pub(in crate::session) fn first_difference(&self) -> Option<&FirstDifference> {
@@ -185,17 +185,6 @@ impl Session {
         self.viewer().on_cursor_moved();
         self.viewer().scroll_to_cursor();
         refresh_comparison(self);
-    }
-
-    /// Rebuilds the current branch from a changed scenario, keeping the time.
-    pub(super) fn replay(&mut self, scenario: Scenario) {
-        // Simulate only as far as before, because the planned end may be hours away.
-        let simulated_us =
-            (self.run().trace().last_us() as f64).max(self.player.playback.view_us());
-        self.document.replace_run(Run::new(scenario));
-        self.document.run.seek_time(simulated_us as u64, u32::MAX);
-        self.document.store_run_in_branch();
-        self.on_run_replaced(self.player.playback.view_us(), None);
     }
 
     /// Replaces the session, as an undoable step.

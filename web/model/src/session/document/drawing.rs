@@ -1,16 +1,15 @@
 //! Edits a run as a drawing: events and arrows at fixed times.
 //!
-//! A drawing is an ordinary scenario. Each edit reads the requests from the trace, changes one, and
-//! writes all actions again, so that no other arrow moves.
+//! A drawing is an ordinary script. Each edit reads the requests from the trace, changes one, and
+//! writes all commands again, so that no other arrow moves.
 
 use crate::session::completed_run;
 use lightcone_base::json::{InputError, Payload, quote};
 use lightcone_engine::Run;
-use lightcone_scenario::Scenario;
-use lightcone_spec::Value;
+use lightcone_script::edit::DrawnAction;
+use lightcone_spec::{LinkChange, Value};
 use lightcone_trace::{
-    Action, ActionTime, MessageChange, MessageSelector, NodeId, PlannedAction, RecordId,
-    RecordKind, RequestAction,
+    Action, MessageChange, NodeId, PlannedAction, RecordId, RecordKind, RequestAction,
 };
 use std::collections::BTreeMap;
 
@@ -48,15 +47,15 @@ pub enum DrawCommand {
 
 pub(super) struct Drawing {
     requests: Vec<DrawnRequest>,
-    /// The names that the user has given to events.
-    names: Vec<(LanePoint, String)>,
+    /// The changes of Delay and Loss, which apply to the messages that are not drawn.
+    settings: Vec<DrawnAction>,
 }
 
 impl Drawing {
     pub(in crate::session) fn of(run: &Run) -> Drawing {
         Drawing {
             requests: drawn_requests(run),
-            names: named_points(run),
+            settings: network_changes(run),
         }
     }
 
@@ -66,7 +65,7 @@ impl Drawing {
         run: &Run,
         command: DrawCommand,
     ) -> Result<Option<&'static str>, InputError> {
-        let Drawing { requests, names } = self;
+        let requests = &mut self.requests;
         let is_gone = |point: LanePoint| usize::from(point.node) >= run.names().len();
         let label = match command {
             DrawCommand::Toggle => return Ok(None),
@@ -97,16 +96,7 @@ impl Drawing {
                 else {
                     return Ok(None);
                 };
-                let before = drawn.endpoints();
                 drawn.move_endpoint(point, to_us);
-                let after = drawn.endpoints();
-                // Names move with their events.
-                for (named, _) in names {
-                    *named = before
-                        .iter()
-                        .position(|end| end == named)
-                        .map_or(*named, |i| after[i]);
-                }
                 "move an event"
             }
             DrawCommand::Rename(point, text) => {
@@ -137,77 +127,31 @@ impl Drawing {
         Ok(Some(label))
     }
 
-    pub(super) fn last_arrival_us(&self) -> u64 {
-        let arrivals = self.requests.iter().flat_map(|drawn| &drawn.arrivals);
-        arrivals.filter_map(|(_, at_us)| *at_us).max().unwrap_or(0)
-    }
-
-    /// The scenario of the edited run with the names at their events; `None` without names.
-    pub(super) fn with_event_names(&self, run: &Run) -> Option<Scenario> {
-        if self.names.is_empty() {
-            return None;
-        }
-        let completed = completed_run(run);
-        let trace = completed.trace();
-        let entry = |(point, name): &(LanePoint, String)| {
-            let instant = trace.first_at(point.at_us)..trace.count_until(point.at_us);
-            let event = instant
-                .map(|id| trace.record(id))
-                .find(|record| record.node == point.node && record.kind.ticks())?;
-            Some(((point.node, event.tick), name.clone()))
-        };
-        let mut scenario = run.scenario().clone();
-        scenario.set_event_names(self.names.iter().filter_map(entry).collect());
-        Some(scenario)
-    }
-
-    /// The drawing as a scenario's actions: each request, followed by one action for each of its
-    /// messages that fixes the time of arrival or drops it. A held message gets no action.
-    pub(super) fn planned_actions(&self) -> Vec<PlannedAction> {
-        let mut requests = self.requests.clone();
-        requests.sort_by_key(|drawn| drawn.at_us);
-        let mut actions = Vec::new();
-        let mut count_by_link = BTreeMap::new();
-        for DrawnRequest {
-            at_us,
-            request,
-            arrivals,
-            held_for,
-        } in requests
-        {
-            let when = ActionTime::At(at_us);
-            let from = request.node;
-            actions.push(PlannedAction {
-                when,
-                act: Action::Request(request),
-            });
-            for (to, arrival) in arrivals {
-                // An action names a message by its number on its link, counted from 1.
-                let count = count_by_link.entry((from, to)).or_insert(0);
-                *count += 1;
-                let n = *count;
-                if held_for.contains(&to) {
-                    continue;
-                }
-                let change = arrival.map_or(MessageChange::Drop, |us| {
-                    MessageChange::DeliverIn(us - at_us)
-                });
-                actions.push(PlannedAction {
-                    when,
-                    act: Action::Message {
-                        which: MessageSelector::OnLink { from, to, n },
-                        surgery: change,
-                    },
-                });
+    /// A held message gets no time of arrival.
+    pub(super) fn actions(self) -> Vec<DrawnAction> {
+        let action = |mut drawn: DrawnRequest| {
+            drawn
+                .arrivals
+                .retain(|(to, _)| !drawn.held_for.contains(to));
+            DrawnAction {
+                source: drawn.source,
+                at_us: drawn.at_us,
+                action: Action::Request(drawn.request),
+                arrivals: drawn.arrivals,
             }
-        }
-        actions
+        };
+        self.settings
+            .into_iter()
+            .chain(self.requests.into_iter().map(action))
+            .collect()
     }
 }
 
 /// A request with the messages that it sends.
 #[derive(Clone)]
 struct DrawnRequest {
+    /// Its record, unless it has just been drawn.
+    source: Option<RecordId>,
     at_us: u64,
     request: RequestAction,
     /// Each receiver and the time of arrival; `None` if the message is lost.
@@ -275,6 +219,7 @@ fn drawn_requests(run: &Run) -> Vec<DrawnRequest> {
             requests.insert(
                 id,
                 DrawnRequest {
+                    source: Some(id),
                     at_us: record.at_us,
                     request: request.clone(),
                     arrivals: Vec::new(),
@@ -310,6 +255,10 @@ pub fn can_draw(run: &Run) -> bool {
         matches!(
             planned.act,
             Action::Request(_)
+                | Action::Network(LinkChange {
+                    duplicate_ppm: None | Some(0),
+                    ..
+                })
                 | Action::Message {
                     surgery: MessageChange::Drop | MessageChange::DeliverIn(_),
                     ..
@@ -370,12 +319,19 @@ pub fn unused_message_text(run: &Run) -> String {
         .unwrap_or_default()
 }
 
-/// The events' names by place. A scenario ties a name to the event's number on its lane, but an
-/// edit can change that number.
-fn named_points(run: &Run) -> Vec<(LanePoint, String)> {
+fn network_changes(run: &Run) -> Vec<DrawnAction> {
+    let run = completed_run(run);
+    let change = |id: RecordId| {
+        Some(DrawnAction {
+            source: Some(id),
+            at_us: run.trace().record(id).at_us,
+            action: run.action_of(id)?.clone(),
+            arrivals: Vec::new(),
+        })
+    };
     run.trace()
-        .ids()
-        .filter_map(|id| Some((lane_point_of(run, id)?, run.event_name(id)?.into())))
+        .ids_of(RecordKind::Network)
+        .filter_map(change)
         .collect()
 }
 
@@ -389,6 +345,7 @@ fn parse_drawn_request(
         unreachable!("a line that starts with a process is a request")
     };
     Ok(DrawnRequest {
+        source: None,
         at_us: point.at_us,
         request,
         arrivals: Vec::new(),

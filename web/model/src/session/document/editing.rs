@@ -3,34 +3,30 @@
 use super::drawing::Drawing;
 use super::planned_actions::{rebase, with_stable_references};
 use super::rebuild::Rebuild;
-use super::script::recompiled;
+use super::script_editing::edit_script;
+use super::step_texts;
 use super::undo::Typing;
 use crate::session::LaneSettings;
 use crate::session::view::viewport::initial_axis;
 use crate::session::{Document, DrawCommand, Session, StepEdit, View, can_draw};
 use lightcone_base::json::{InputError, JsonValue};
-use lightcone_diagram::{DiagramIndex, default_view, step_at};
+use lightcone_diagram::{DiagramIndex, default_view};
 use lightcone_protocol::Lab;
-use lightcone_scenario::{Labs, Replacements, Scenario, TITLE_BYTES_MAX, leader_action_times_us};
+use lightcone_scenario::{Labs, Replacements, Scenario, TITLE_BYTES_MAX};
+use lightcone_script::Placement;
 use lightcone_spec::{BuiltinScenario, Setup};
 use lightcone_trace::{NodeId, RecordId};
 use std::rc::Rc;
 
 /// Records that are simulated right after an edit. More would interrupt typing.
 const PROGRAM_EDIT_RECORDS_MAX: u32 = 4_000;
-const NOT_DRAWABLE: &str = "A run with faults or generated load cannot be drawn, so add events with \
+const NOT_DRAWABLE: &str = "A run with faults, duplicates or generated load cannot be drawn, so add events with \
     the buttons on the lanes, or edit the script.";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NameTarget {
     Process(NodeId),
     Event(RecordId),
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CommandEdit {
-    Remove,
-    StartWithPrevious,
 }
 
 impl Document {
@@ -77,12 +73,10 @@ impl Session {
                 .ok()
         };
         let next = next.or_else(|e| without_display_setting().ok_or(e))?;
-        if next.last_script().is_some() {
-            lightcone_script::edit::compile_possible(self.document.labs, &next).map_err(
-                |error| InputError::new(field, format!("the script needs another value: {error}")),
-            )?;
-        }
-        Ok(self.restarted_with(next))
+        let (next, dropped) = self.document.recompiled(next).map_err(|error| {
+            InputError::new(field, format!("the script needs another value: {error}"))
+        })?;
+        Ok(restarted(self, next, dropped))
     }
 
     /// The same run at the same time, with other values in some setup fields.
@@ -91,7 +85,7 @@ impl Session {
         settings: &[(&str, String)],
     ) -> Result<Session, InputError> {
         let scenario = Scenario {
-            acts: with_stable_references(self.run(), 0),
+            acts: with_stable_references(self.run()),
             ..self.document.scenario()
         };
         let scenario = settings.iter().try_fold(scenario, |next, (field, json)| {
@@ -104,37 +98,10 @@ impl Session {
         Ok(next)
     }
 
-    /// Gives a variant of this run the run's script, if only that can say what an action means: a
-    /// fault for the leader has to find the variant's own leader.
-    pub(super) fn with_roles_in_script(&self, mut variant: Scenario) -> Scenario {
-        if !self.document.has_script()
-            && !leader_action_times_us(&variant).is_empty()
-            && let Ok(script) = self.script()
-        {
-            variant.set_script(Some(script.text().into()));
-        }
-        variant
-    }
-
     pub(in crate::session) fn restarted_with(&self, scenario: Scenario) -> Session {
-        let (scenario, dropped) =
-            recompiled(self.document.labs, self.with_roles_in_script(scenario));
-        let mut next = Session::open_ended(self.document.labs, scenario);
-        next.document.script.set_dropped(dropped);
-        next.view.inherit(&self.view, next.document.run());
-        next.player.playback.set_pace(self.player.playback.pace());
-        if next.run().names() != self.run().names() {
-            next.view.lane_settings = LaneSettings::default();
-        }
-        if self.player.playback.is_live() {
-            next.player.inherit_live_state(&self.player);
-            next.resume_live();
-        }
-        next.viewer().update_framing();
-        next.document.tree = self.document.tree.clone();
-        next.document.store_run_in_branch();
-        next.document.shown_branch = next.document.tree.current().id;
-        next
+        let recompiled = self.document.recompiled(scenario.clone());
+        let (scenario, dropped) = recompiled.unwrap_or((scenario, Vec::new()));
+        restarted(self, scenario, dropped)
     }
 
     /// A restarted session with another seed.
@@ -168,20 +135,18 @@ impl Session {
             return Ok(());
         };
         let window = self.view.viewport.window();
-        self.replace_actions(drawing.planned_actions(), label.into());
-        self.document.run.extend(drawing.last_arrival_us());
-        if let Some(scenario) = drawing.with_event_names(self.run()) {
-            self.replay(scenario);
-        }
-        self.write_drawing_as_rows();
-        let end_us = self.document.branch_end_us();
-        self.viewer().seek_time(end_us);
+        let end_us = self.run().scenario().until_us;
+        edit_script(self, label, |editor, _| editor.redraw(&drawing.actions()))
+            .map_err(|error| InputError::new("", error.message))?;
         // The drawing must not move under the pointer, but rows may have made it longer.
-        self.view.viewport.set_window(if self.is_ended_by_script() {
-            self.view.viewport.default_window(self.run())
-        } else {
-            window
-        });
+        let is_in_rows = self
+            .script()
+            .is_ok_and(|script| script.placements.iter().any(Placement::is_in_row));
+        let has_grown = is_in_rows && self.run().scenario().until_us != end_us;
+        let default_window = self.view.viewport.default_window(self.run());
+        self.view
+            .viewport
+            .set_window(if has_grown { default_window } else { window });
         Ok(())
     }
 
@@ -202,8 +167,17 @@ impl Session {
         let origin = builtin
             .and_then(|builtin| parse_builtin(self.document.labs, builtin))
             .unwrap_or_else(|| base.clone());
-        let mut next =
-            self.restarted_with(rebase(self.run().scenario().with_lab(lab), &base, &origin));
+        let mut scenario = rebase(self.run().scenario().with_lab(lab), &base, &origin);
+        // The script still has the actions of the previous version's scenario.
+        if origin.acts != base.acts
+            && base
+                .acts
+                .iter()
+                .all(|old| self.run().scenario().acts.contains(old))
+        {
+            scenario.set_script(None);
+        }
+        let mut next = self.restarted_with(scenario);
         let until_us = next.run().scenario().until_us;
         let is_complete = next
             .document
@@ -251,23 +225,12 @@ impl Session {
     }
 
     pub(crate) fn edit_steps(&mut self, edit: StepEdit) -> Result<(), String> {
-        let (label, scenario) = match &edit {
-            StepEdit::SetTitle(title) => ("change the title", self.document.with_title(title)),
-            StepEdit::SetSubtitle(subtitle) => {
-                ("change the subtitle", self.document.with_subtitle(subtitle))
-            }
-            // The user is about to type another text.
-            StepEdit::SetText(_, text) if text.trim().is_empty() => return Ok(()),
-            _ => {
-                let at_selection = self
-                    .view
-                    .event_for_new_step()
-                    .map(|id| step_at(self.run(), id));
-                self.view
-                    .story
-                    .edited(self.run(), edit.clone(), at_selection)?
-            }
-        };
+        // The user is about to type another text.
+        if matches!(&edit, StepEdit::SetText(_, text) if text.trim().is_empty()) {
+            return Ok(());
+        }
+        let scenario = step_texts::edited(self, &edit)?;
+        let label = edit.undo_label();
         self.before_typing(Typing::Steps(edit), label);
         store_texts(self, scenario);
         Ok(())
@@ -294,7 +257,7 @@ impl Session {
 
 impl Document {
     /// An empty title brings back the automatic one.
-    fn with_title(&self, title: &str) -> Scenario {
+    pub(super) fn with_title(&self, title: &str) -> Scenario {
         let title = title.trim();
         let title = title[..title.floor_char_boundary(TITLE_BYTES_MAX)].into();
         Scenario {
@@ -304,11 +267,34 @@ impl Document {
     }
 
     /// An empty subtitle brings back the closing sentence.
-    fn with_subtitle(&self, subtitle: &str) -> Scenario {
+    pub(super) fn with_subtitle(&self, subtitle: &str) -> Scenario {
         let mut scenario = self.run().scenario().clone();
         scenario.set_subtitle(Some(subtitle.trim().to_string()).filter(|text| !text.is_empty()));
         scenario
     }
+}
+
+/// A session like `s` for a variant of its run, which has lost the actions `dropped`.
+fn restarted(s: &Session, scenario: Scenario, dropped: Vec<String>) -> Session {
+    let mut next = Session::open_ended(s.document.labs, scenario);
+    next.document.script.set_dropped(dropped);
+    next.document
+        .script
+        .count_lost_texts(s.run().scenario(), next.document.run.scenario());
+    next.view.inherit(&s.view, next.document.run());
+    next.player.playback.set_pace(s.player.playback.pace());
+    if next.run().names() != s.run().names() {
+        next.view.lane_settings = LaneSettings::default();
+    }
+    if s.player.playback.is_live() {
+        next.player.inherit_live_state(&s.player);
+        next.resume_live();
+    }
+    next.viewer().update_framing();
+    next.document.tree = s.document.tree.clone();
+    next.document.store_run_in_branch();
+    next.document.shown_branch = next.document.tree.current().id;
+    next
 }
 
 fn store_texts(s: &mut Session, edited: Scenario) {

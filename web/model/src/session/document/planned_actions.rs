@@ -1,15 +1,12 @@
-//! What becomes of later actions when the user acts in the past. Record and message ids shift, so
-//! those actions are anchored to times instead of records, and name messages by their position on a
-//! link.
+//! The actions of a scenario: their labels, and their form for a variant of a run without a script.
 
-use super::effects::EFFECT_RECORDS_MAX;
 use lightcone_base::json::{InputError, JsonValue, millis_text};
 use lightcone_engine::Run;
 use lightcone_figures::system::format_delay;
 use lightcone_protocol::episodes::join_with_and;
 use lightcone_scenario::Scenario;
 use lightcone_spec::{LinkChange, TIME_US_MAX};
-use lightcone_trace::{Action, ActionTime, MessageSelector, PlannedAction, RecordKind};
+use lightcone_trace::{Action, ActionTime, MessageSelector, PlannedAction};
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct ActionRow {
@@ -56,15 +53,15 @@ pub(super) fn action_time_us(run: &Run, when: ActionTime) -> Option<u64> {
     }
 }
 
-/// Prepares the actions for an edit at `from_us`. Later records and messages will be
-/// renumbered, so their ids are replaced by times and link positions.
-pub(super) fn with_stable_references(run: &Run, from_us: u64) -> Vec<PlannedAction> {
-    with_stable_references_where(run, |_, at_us| at_us >= from_us)
+/// The actions for a variant of the run, in which records and messages have other ids. Those are
+/// replaced by times and link positions.
+pub(super) fn with_stable_references(run: &Run) -> Vec<PlannedAction> {
+    with_stable_references_where(run, |_| true)
 }
 
 pub(super) fn with_stable_references_where(
     run: &Run,
-    is_affected: impl Fn(ActionTime, u64) -> bool,
+    is_affected: impl Fn(ActionTime) -> bool,
 ) -> Vec<PlannedAction> {
     let trace = run.trace();
     let mut actions = run.scenario().acts.clone();
@@ -72,7 +69,7 @@ pub(super) fn with_stable_references_where(
         let Some(at_us) = action_time_us(run, planned.when) else {
             continue;
         };
-        if !is_affected(planned.when, at_us) {
+        if !is_affected(planned.when) {
             continue;
         }
 
@@ -90,21 +87,6 @@ pub(super) fn with_stable_references_where(
         }
     }
     actions
-}
-
-pub(super) fn refused_actions(mut run: Run, until_us: u64) -> Vec<PlannedAction> {
-    let first = run.position();
-    run.seek_time(until_us, EFFECT_RECORDS_MAX);
-    let refusals =
-        (first..run.position()).filter(|id| run.trace().record(*id).kind == RecordKind::Refused);
-    refusals
-        .filter_map(|id| {
-            Some(PlannedAction {
-                when: ActionTime::At(run.trace().record(id).at_us),
-                act: run.action_of(id)?.clone(),
-            })
-        })
-        .collect()
 }
 
 /// Applies the user's changes to `base` to a new version of it.
@@ -131,40 +113,6 @@ pub(in crate::session) fn rebase(edited: Scenario, base: &Scenario, new: &Scenar
             merged
         },
     }
-}
-
-/// Makes a change of the network hold from the start.
-pub(super) fn set_network_from_start(scenario: &mut Scenario, change: LinkChange) {
-    let network = &mut scenario.network;
-    network.delay = change.delay.unwrap_or(network.delay);
-    network.loss_ppm = change.loss_ppm.unwrap_or(network.loss_ppm);
-    network.duplicate_ppm = change.duplicate_ppm.unwrap_or(network.duplicate_ppm);
-    network.fifo = change.fifo.unwrap_or(network.fifo);
-
-    // Later changes of the same settings would undo the new values.
-    scenario.acts.retain_mut(|planned| {
-        let kept = without_settings(&planned.act, change);
-        kept.map(|action| planned.act = action).is_some()
-    });
-}
-
-/// An action without the settings of the network that `change` has. `None` if nothing remains.
-pub(super) fn without_settings(action: &Action, change: LinkChange) -> Option<Action> {
-    let Action::Network(own) = *action else {
-        return Some(action.clone());
-    };
-    let rest = LinkChange {
-        delay: unless_changed(own.delay, change.delay),
-        loss_ppm: unless_changed(own.loss_ppm, change.loss_ppm),
-        duplicate_ppm: unless_changed(own.duplicate_ppm, change.duplicate_ppm),
-        fifo: unless_changed(own.fifo, change.fifo),
-        ..own
-    };
-    (rest != LinkChange::default()).then_some(Action::Network(rest))
-}
-
-fn unless_changed<T>(value: Option<T>, change: Option<T>) -> Option<T> {
-    if change.is_some() { None } else { value }
 }
 
 /// Such as "10% loss", for notices and the names of branches.

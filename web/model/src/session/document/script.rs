@@ -1,12 +1,13 @@
 //! Keeps a run and its script in step.
 //!
-//! A run that the user has written or edited as text carries its script, and an action in the page
-//! edits that text. Any other run is only printed as a script, when the panel asks for it.
+//! A run that the user has edited carries its script. Any other run is printed as a script when that
+//! is first needed.
 
-use crate::session::RunKey;
+use crate::session::{Document, RunKey};
 use lightcone_engine::Run;
-use lightcone_scenario::{Labs, Scenario};
+use lightcone_scenario::{Labs, Scenario, leader_action_times_us};
 use lightcone_script::{CompiledScript, Placement, ScriptError, edit};
+use lightcone_split::split_point;
 use std::cell::RefCell;
 use std::rc::Rc;
 
@@ -21,6 +22,8 @@ pub(crate) struct ScriptState {
     edited: Option<RunKey>,
     /// The actions that the last change made impossible.
     dropped: Vec<String>,
+    /// How many of the user's texts have lost their events in that change.
+    lost_text_count: usize,
     /// Why the last action could not be added.
     problem: Option<String>,
 }
@@ -69,12 +72,28 @@ impl ScriptState {
         self.dropped = dropped;
     }
 
-    pub(crate) fn has_dropped_actions(&self) -> bool {
-        !self.dropped.is_empty()
+    /// Call this when a change replaces the scenario `old` by `new`.
+    pub(super) fn count_lost_texts(&mut self, old: &Scenario, new: &Scenario) {
+        let count = |scenario: &Scenario| {
+            scenario
+                .remarks()
+                .iter()
+                .filter(|remark| remark.event.is_empty())
+                .count()
+        };
+        self.lost_text_count = count(new).saturating_sub(count(old));
     }
 
-    pub(crate) fn take_dropped_actions(&mut self) -> Vec<String> {
-        std::mem::take(&mut self.dropped)
+    pub(crate) fn has_losses(&self) -> bool {
+        !self.dropped.is_empty() || self.lost_text_count > 0
+    }
+
+    /// The dropped actions, and the number of texts that have lost their events.
+    pub(crate) fn take_losses(&mut self) -> (Vec<String>, usize) {
+        (
+            std::mem::take(&mut self.dropped),
+            std::mem::take(&mut self.lost_text_count),
+        )
     }
 
     pub(super) fn set_problem(&mut self, problem: Option<String>) {
@@ -86,18 +105,42 @@ impl ScriptState {
     }
 }
 
-/// Compiles the script for other settings, so that its order still holds. Also returns the
-/// commands that had to go.
-pub(super) fn recompiled(labs: Labs, scenario: Scenario) -> (Scenario, Vec<String>) {
-    let edited = scenario
-        .last_script()
-        .and_then(|_| edit::compile_possible(labs, &scenario).ok());
-    let Some(edited) = edited else {
-        return (scenario, Vec::new());
+impl Document {
+    /// Compiles the script for a variant with other settings, so that its order still holds. Also
+    /// returns the labels of the actions that had to go.
+    pub(super) fn recompiled(
+        &self,
+        variant: Scenario,
+    ) -> Result<(Scenario, Vec<String>), ScriptError> {
+        // Only a script can find the variant's own leader.
+        if variant.last_script().is_none() && leader_action_times_us(&variant).is_empty() {
+            return Ok((variant, Vec::new()));
+        }
+        compile_variant(self, variant)
+    }
+}
+
+#[split_point("script")]
+fn compile_variant(
+    document: &Document,
+    variant: Scenario,
+) -> Result<(Scenario, Vec<String>), ScriptError> {
+    let run = document.run();
+    let key = (document.scenario_cache_key(), run.scenario().until_us);
+    let mut editor = edit::Editor::new(&*document.script.compiled(document.labs, run, key)?, run);
+    let faulty_script = variant.faulty_script().map(String::from);
+    let is_other_program = variant.lab != run.scenario().lab;
+    editor.set_settings(variant)?;
+
+    // A program that is being typed may not send a message for a while, which must not cost its drop.
+    let (mut scenario, dropped) = if is_other_program {
+        (editor.compile_possible()?.scenario, editor.dropped)
+    } else {
+        let edited = editor.finish()?;
+        (edited.compiled.scenario, edited.dropped)
     };
-    let mut compiled = edited.compiled.scenario;
-    compiled.set_faulty_script(scenario.faulty_script().map(String::from));
-    (compiled, edited.dropped)
+    scenario.set_faulty_script(faulty_script);
+    Ok((scenario, dropped))
 }
 
 /// The command at a byte of the script, or else the last one on its line.

@@ -1,18 +1,19 @@
 //! Edits a run through its script, and relates the script's commands to events.
 
+use super::effects::FirstEffect;
 use super::script::{Compilation, placement_at};
 use super::undo::Typing;
 use crate::session::view::selection::{consequences, origin};
-use crate::session::{CommandEdit, Document, NameTarget, Session, StoryStep, Viewer};
+use crate::session::{Document, NameTarget, Session, Viewer};
 use lightcone_engine::{MessageInTransit, Run};
 use lightcone_scenario::{Scenario, add_leader_action_time};
-use lightcone_script::edit::{self, Insertion};
+use lightcone_script::edit::{self, EditedScript, Editor, Insertion};
 use lightcone_script::{
-    CompiledScript, MessageFate, Placement, ScriptError, Start, action_command, leader_command,
-    message_command,
+    CompiledScript, MessageEdit, MessageFate, Placement, ScriptError, action_command,
+    leader_command, message_command,
 };
 use lightcone_split::split_point;
-use lightcone_trace::{Action, ActionTime, MessageChange, MessageSelector, RecordKind};
+use lightcone_trace::{Action, ActionTime, MessageChange, MessageId, MessageSelector, RecordKind};
 use std::rc::Rc;
 
 const TYPING_UNDO_LABEL: &str = "edit the script";
@@ -56,7 +57,7 @@ impl Session {
         self.document.has_script() && !self.document.script.is_synced(self.run_key())
     }
 
-    /// Writes a change into the text that was made in another way, such as by drawing.
+    /// Writes a change into the text that was made in another way, such as in a live run.
     #[split_point("script", Session)]
     pub(crate) fn update_script(&mut self) {
         let key = self.run_key();
@@ -120,24 +121,14 @@ impl Session {
             });
     }
 
-    /// Rows only have an order, so the events then move to their places in it.
-    pub(super) fn write_drawing_as_rows(&mut self) {
-        if let Some(compiled) =
-            self.run().scenario().last_script().and_then(|text| {
-                edit::with_rows_of(self.document.labs, text, self.run().scenario())
-            })
-        {
-            let until_us = compiled.scenario.until_us;
-            load_script(self, compiled, until_us);
-        }
-    }
-
     pub(crate) fn rename(&mut self, target: NameTarget, name: &str) -> Result<(), ScriptError> {
+        let mut script = self.script()?;
+        if self.run().scenario().has_outdated_title() {
+            script = Rc::new(edit::without_title(&script)?);
+        }
         let renamed = match target {
-            NameTarget::Process(node) => edit::rename_process(&*self.script()?, node, name.trim())?,
-            NameTarget::Event(id) => {
-                edit::rename_event(&*self.script()?, self.run(), id, name.trim())?
-            }
+            NameTarget::Process(node) => edit::rename_process(&script, node, name.trim())?,
+            NameTarget::Event(id) => edit::rename_event(&script, self.run(), id, name.trim())?,
         };
         self.push_undo_step("rename".into());
         let selected = self.view.selection.selected();
@@ -146,64 +137,6 @@ impl Session {
         self.view
             .selection
             .set_selected(selected.map(|id| id.filter(|id| *id < self.run().trace().len())));
-        Ok(())
-    }
-
-    /// The commands that a step tells. A step that only tells consequences has none.
-    pub fn commands_of_step(&self, index: usize) -> Vec<Placement> {
-        let steps = self.view.story.steps();
-        let Ok(script) = self.script() else {
-            return Vec::new();
-        };
-        let trace = self.run().trace();
-        let is_told_there = |placement: &&Placement| {
-            placement.record(self.run()).is_some_and(|first| {
-                // An author's step may stand at a later consequence of the command.
-                let is_origin = |step: &StoryStep| {
-                    !step.event.is_automatic()
-                        && step.event.id < trace.len()
-                        && origin(trace, step.event.id) == first
-                };
-                let covering = steps
-                    .partition_point(|step| step.event.id <= first)
-                    .checked_sub(1);
-                steps.iter().position(is_origin).or(covering) == Some(index)
-            })
-        };
-        Vec::from_iter(script.placements.iter().filter(is_told_there).cloned())
-    }
-
-    /// Changes the command that starts at a byte of the script.
-    pub(crate) fn edit_command(
-        &mut self,
-        offset: usize,
-        change: CommandEdit,
-    ) -> Result<(), String> {
-        let script = self.script().map_err(|error| error.message)?;
-        let mut placements = script.placements.iter();
-        let command = placements
-            .find(|placement| placement.span.start == offset)
-            .ok_or("that action no longer exists")?;
-        let (label, compiled, dropped) = match change {
-            CommandEdit::Remove => {
-                let edited = edit::remove(&script, command).map_err(|error| error.message)?;
-                ("remove an action", edited.compiled, edited.dropped)
-            }
-            CommandEdit::StartWithPrevious => {
-                let mut choices = script.start_choices(command.line).into_iter();
-                let choice = choices
-                    .find(|choice| choice.start == Start::Together)
-                    .ok_or("this action cannot start together with the previous one")?;
-                let compiled = script
-                    .compile_edit(&choice.text)
-                    .map_err(|error| error.message)?;
-                ("start an action earlier", compiled, Vec::new())
-            }
-        };
-        self.push_undo_step(label.into());
-        let until_us = compiled.scenario.until_us;
-        load_script(self, compiled, until_us);
-        self.document.script.set_dropped(dropped);
         Ok(())
     }
 
@@ -225,45 +158,11 @@ impl Session {
         self.viewer().seek_time(view_us);
         let now_us = self.player.playback.now_us();
         if acts_in_script(self) {
-            let insertion = Insertion::Between(ActionTime::At(now_us));
-            return insert_command(self, command, label, insertion);
+            return act(self, &actions, Some(command), label);
         }
         self.apply_actions(actions, label);
         self.document
             .annotate(|scenario| add_leader_action_time(scenario, now_us));
-    }
-
-    /// Adds the user's actions to the run's script. Returns false if they are to be applied to the
-    /// run itself.
-    pub(super) fn try_acting_in_script(&mut self, actions: &[Action], label: &str) -> bool {
-        if !acts_in_script(self) {
-            return false;
-        }
-
-        let commands: Vec<String> = actions
-            .iter()
-            .filter_map(|action| command_for(self, action))
-            .collect();
-
-        // A time cannot name a place between two records of the same instant, so there the action
-        // is anchored to the record before the cursor. Requests, message changes and actions while
-        // messages are held always get a time.
-        let now_us = self.player.playback.now_us();
-        let position = self.run().position();
-        let is_within_instant =
-            position < self.run().trace().count_until(now_us) || self.document.frame.mid_step;
-        let is_anchored = is_within_instant
-            && !self.is_holding()
-            && !matches!(actions[0], Action::Message { .. } | Action::Request(_));
-        let time = if let Some(delivery) = self.answered_delivery(&actions[0]) {
-            ActionTime::After(delivery)
-        } else if is_anchored {
-            ActionTime::After(position - 1)
-        } else {
-            ActionTime::At(now_us)
-        };
-        insert_command(self, &commands.join(" & "), label, Insertion::Between(time));
-        true
     }
 
     /// The command of the selected event, or else the latest one that the cursor has passed.
@@ -316,30 +215,30 @@ impl Session {
         ))
     }
 
+    #[split_point("script", Session)]
     pub(crate) fn set_holding(&mut self, holds: bool) {
         let now_us = self.player.playback.now_us();
+        let insertion = insertion(self, ActionTime::At(now_us));
         match (self.is_holding(), holds) {
-            // Later actions would move by themselves.
-            (false, true) => insert_command(
-                self,
-                "hold",
-                "hold messages",
-                Insertion::InsteadOfRest(now_us),
-            ),
-            (true, false) => insert_command(
-                self,
-                "continue",
-                "stop holding",
-                Insertion::Between(ActionTime::At(now_us)),
-            ),
-            _ => {}
-        }
+            (false, true) => change_at_cursor(self, "hold messages", |mut editor| {
+                // Later actions would move by themselves.
+                editor.drop_later(now_us, |_| true);
+                editor.insert("hold", insertion)
+            }),
+            (true, false) => change_at_cursor(self, "stop holding", |editor| {
+                editor.insert("continue", insertion)
+            }),
+            _ => false,
+        };
     }
 }
 
 /// Replaces the run by that of a script for the same lab, and pauses at a time.
-fn load_script(s: &mut Session, compiled: CompiledScript, at_us: u64) {
+pub(super) fn load_script(s: &mut Session, compiled: CompiledScript, at_us: u64) {
     let previous = s.document.replace_run(Run::new(compiled.scenario.clone()));
+    s.document
+        .script
+        .count_lost_texts(previous.scenario(), &compiled.scenario);
     if previous.names() != s.run().names() {
         s.view.forget_lanes();
     }
@@ -351,14 +250,200 @@ fn load_script(s: &mut Session, compiled: CompiledScript, at_us: u64) {
     s.document.store_run_in_branch();
 }
 
-/// Whether the user's actions go into the run's script, and not into the run itself.
-fn acts_in_script(s: &Session) -> bool {
-    // Guides and `window.lightcone` act on the run itself, because they rely on exact times. So
-    // does a live or presented run, whose script gets its lines afterwards.
-    let is_timed = s.player.is_growing(&s.document) || s.stands_still();
-    let needs_run = s.document.is_guide_acting || s.document.is_api_acting || is_timed;
-    let uses_script = s.document.has_script() || s.is_holding();
-    uses_script && !needs_run
+/// Whether an action is an edit of the script. Guides and `window.lightcone` rely on exact times
+/// instead. So does a live run, whose script gets its lines afterwards.
+pub(super) fn acts_in_script(s: &Session) -> bool {
+    s.document.is_user_acting() && (!s.player.has_been_live() || s.is_holding())
+}
+
+/// An editor for the run's script, and that script.
+pub(super) fn editor(s: &Session) -> Result<(Editor, Rc<CompiledScript>), ScriptError> {
+    let mut script = s.script()?;
+    // An example's title may be false after any change, but a task is compared with its start.
+    let original = &s.document.tree.original_scenario;
+    let scenario = s.run().scenario();
+    let has_example_title = scenario.title == original.title && is_example(original);
+    if (has_example_title || scenario.has_outdated_title()) && !s.player.has_guide() {
+        script = Rc::new(edit::without_title(&script)?);
+    }
+    let mut editor = Editor::new(&script, s.run());
+    editor.keeps_prepared = s.player.has_guide();
+    Ok((editor, script))
+}
+
+fn is_example(scenario: &Scenario) -> bool {
+    let mut scripts = scenario.lab.script_profile().examples.iter();
+    scenario.has_builtin_title()
+        || scripts.any(|example| scenario.last_script() == Some(example.text))
+}
+
+/// Makes one undo step that changes the script, and shows the new run at its end.
+pub(super) fn edit_script(
+    s: &mut Session,
+    label: &str,
+    edit: impl FnOnce(Editor, &CompiledScript) -> Result<EditedScript, ScriptError>,
+) -> Result<(), ScriptError> {
+    // The script of a growing run lacks its end.
+    s.player.playback.pause();
+    let (editor, script) = editor(s)?;
+    let edited = edit(editor, &script)?;
+    s.push_undo_step(label.into());
+    let until_us = edited.compiled.scenario.until_us;
+    load_script(s, edited.compiled, until_us);
+    s.document.script.set_dropped(edited.dropped);
+    Ok(())
+}
+
+/// Writes the user's actions into the script, at the cursor. `command` has other words for them.
+#[split_point("script")]
+pub(super) fn act(s: &mut Session, actions: &[Action], command: Option<&'static str>, label: &str) {
+    let now_us = s.player.playback.now_us();
+    let first_record = s.run().position();
+    let run_without_actions =
+        (s.document.is_in_the_past() && !s.is_holding()).then(|| s.run().fork());
+    let insertion = insertion(s, action_time(s, &actions[0]));
+
+    let mut commands = Vec::from_iter(command.map(String::from));
+    let mut message_edits = Vec::new();
+    for action in actions.iter().filter(|_| command.is_none()) {
+        match message_edit(s, action) {
+            Some(edit) => message_edits.push(edit),
+            None => commands.extend(command_for(s, action)),
+        }
+    }
+    let label = match message_edits[..] {
+        [(id, edit)] if commands.is_empty() => edit.label(s.run(), id),
+        _ => label.into(),
+    };
+    let later = s.run().scenario().acts.iter().map(|planned| &planned.act);
+    let settles = actions.contains(&Action::Settle);
+    let unwanted = Vec::from_iter(
+        later
+            .filter(|later| s.player.is_unwanted_after(actions, later))
+            .cloned(),
+    );
+
+    let was_playing = s.player.playback.is_playing();
+    let is_done = change_at_cursor(s, &label, |mut editor| {
+        editor.drop_later(now_us, |later| {
+            settles
+                || later
+                    .action()
+                    .is_some_and(|action| unwanted.contains(action))
+        });
+        editor.dropped.clear();
+        insert_with_edits(
+            editor,
+            &commands.join(" & "),
+            insertion,
+            &message_edits,
+            now_us,
+        )
+    });
+    if !is_done {
+        return;
+    }
+
+    s.player.playback.set_playing(was_playing);
+    if settles {
+        // The user is waiting for the verdict on liveness, which comes at the end.
+        let until_us = s.run().scenario().until_us;
+        s.viewer().simulate_until(until_us);
+    }
+    s.viewer().switch_axis_if_marks_overlap();
+    if let Some(without) = run_without_actions.filter(|_| !s.stands_still() && !settles) {
+        let effect = FirstEffect::find(s.run(), without, actions, first_record, now_us);
+        s.player.playback.await_effect(effect);
+    }
+}
+
+/// Adds a command, unless that is empty, and then changes messages, which it may have sent.
+fn insert_with_edits(
+    editor: Editor,
+    command: &str,
+    insertion: Insertion,
+    mut edits: &[(MessageId, MessageEdit)],
+    now_us: u64,
+) -> Result<EditedScript, ScriptError> {
+    let mut edited = match edits.split_first() {
+        Some(((id, edit), rest)) if command.is_empty() => {
+            edits = rest;
+            editor.change_message(*id, now_us, *edit)?
+        }
+        _ => editor.insert(command, insertion)?,
+    };
+    for (id, edit) in edits {
+        let at_us = edited
+            .added
+            .as_ref()
+            .and_then(|added| added.at_us(&edited.run));
+        let editor = Editor::new(&edited.compiled, &edited.run);
+        let mut next = editor.change_message(*id, at_us.unwrap_or(now_us), *edit)?;
+        next.dropped.splice(..0, edited.dropped);
+        edited = next;
+    }
+    Ok(edited)
+}
+
+/// A time cannot name a place between two records of the same instant, so there an action follows the
+/// record before the cursor. Requests and actions while messages are held wait for the instant's end.
+fn action_time(s: &Session, action: &Action) -> ActionTime {
+    let now_us = s.player.playback.now_us();
+    let position = s.run().position();
+    let is_within_instant =
+        position < s.run().trace().count_until(now_us) || s.document.frame.mid_step;
+    let is_immediate = is_within_instant
+        && !s.is_holding()
+        && !matches!(
+            action,
+            Action::Message { .. } | Action::Request(_) | Action::Settle
+        );
+    match s.answered_delivery(action) {
+        Some(delivery) => ActionTime::After(delivery),
+        None if is_immediate => ActionTime::After(position - 1),
+        None => ActionTime::At(now_us),
+    }
+}
+
+fn insertion(s: &Session, time: ActionTime) -> Insertion {
+    if time == ActionTime::At(s.run().scenario().until_us) {
+        Insertion::AtEnd
+    } else {
+        Insertion::Between(time)
+    }
+}
+
+/// The message that an action changes, and how. `None` if a line with “it” cannot say that.
+fn message_edit(s: &Session, action: &Action) -> Option<(MessageId, MessageEdit)> {
+    let Action::Message {
+        which: MessageSelector::Id(id),
+        surgery,
+    } = *action
+    else {
+        return None;
+    };
+    let trace = s.run().trace();
+    let now_us = s.player.playback.now_us();
+    let is_sent = id < trace.message_count() && trace.message(id).send < s.run().position();
+    let sent_us = if is_sent {
+        trace.message(id).sent_us
+    } else {
+        now_us
+    };
+    let setup = &s.run().scenario().setup;
+    if setup.is_holding_at(sent_us) || setup.is_holding_at(now_us) {
+        return None;
+    }
+
+    // A later arrival is a delay, which stays one on a slower network.
+    let flight = s.frame().in_flight.iter().find(|flight| flight.carries(id));
+    let edit = match (surgery, flight) {
+        (MessageChange::DeliverIn(us), Some(flight)) if now_us + us > flight.arrive_us => {
+            MessageEdit::DelayBy(now_us + us - flight.arrive_us)
+        }
+        _ => surgery.into(),
+    };
+    Some((id, edit))
 }
 
 #[split_point("script")]
@@ -388,51 +473,50 @@ fn command_for(s: &Session, action: &Action) -> Option<String> {
     Some(action_command(s.run().scenario(), &action))
 }
 
-/// `in_the_past` applies unless the cursor is at the end.
-#[split_point("script")]
-fn insert_command(s: &mut Session, command: &str, label: &str, in_the_past: Insertion) {
-    let is_at_end = s.player.playback.now_us() >= s.run().scenario().until_us;
-    let insertion = if is_at_end {
-        Insertion::AtEnd
-    } else {
-        in_the_past
-    };
-    let edited = match script_to_extend(s)
-        .and_then(|script| edit::insert(&script, s.run(), command, insertion))
-    {
+/// Makes an edit at the cursor, in a new branch if it changes a known future. The cursor stays at the
+/// command that it adds. Returns false if the edit is impossible.
+fn change_at_cursor(
+    s: &mut Session,
+    label: &str,
+    edit: impl FnOnce(Editor) -> Result<EditedScript, ScriptError>,
+) -> bool {
+    let edited = match editor(s).and_then(|(editor, _)| edit(editor)) {
         Ok(edited) => edited,
-        Err(error) => return s.document.script.set_problem(Some(error.message)),
+        Err(error) => {
+            s.document.script.set_problem(Some(error.message));
+            return false;
+        }
     };
+    let mut compiled = edited.compiled;
+    let loses_actions = compiled.scenario.acts.len() < s.run().scenario().acts.len();
     s.before_change(
         label,
-        !is_at_end && (s.document.is_in_the_past() || !edited.dropped.is_empty()),
+        s.document.is_in_the_past() || loses_actions || !edited.dropped.is_empty(),
     );
-    s.continue_own_steps();
-    let mut compiled = edited.compiled;
+    let automatic_from_us = s.run().scenario().automatic_steps_from_us();
     compiled
         .scenario
-        .set_automatic_steps_from_us(s.run().scenario().automatic_steps_from_us());
-    let scenario = &compiled.scenario;
-    let added = edited.added;
+        .set_automatic_steps_from_us(automatic_from_us);
+
+    let end_us = compiled.scenario.until_us;
+    let added = edited.added.as_ref();
     let at_us = added
-        .as_ref()
-        .and_then(|added| added.at_us(s.run()))
-        .unwrap_or(scenario.until_us);
+        .and_then(|added| added.at_us(&edited.run))
+        .unwrap_or(end_us);
     let is_last_held =
-        scenario.setup.is_holding_at(at_us) && compiled.placements.last() == added.as_ref();
-    let shown_us = if is_last_held {
-        scenario.until_us
-    } else {
-        at_us
-    };
-    load_script(s, compiled, shown_us);
+        compiled.scenario.setup.is_holding_at(at_us) && compiled.placements.last() == added;
+    // Up to the cursor it is the same run, of which an audience has heard already.
+    let told = (at_us == s.player.playback.now_us()).then(|| s.player.take_commentary());
+    load_script(s, compiled, if is_last_held { end_us } else { at_us });
+    if let Some(told) = told {
+        s.viewer().continue_commentary(told);
+    }
     if s.is_holding() {
         // Nothing plays, so the later lines would stay out of the picture.
-        let until_us = s.run().scenario().until_us;
-        s.viewer().simulate_until(until_us);
+        s.viewer().simulate_until(end_us);
     }
-
     s.document.script.set_dropped(edited.dropped);
+    true
 }
 
 /// The script, unless the panel shows a text that an earlier version has compiled differently.
@@ -472,20 +556,6 @@ fn held_message_command(
         .flat_map(|node| s.run().in_transit_to(node))
         .find(is_meant)
         .map(|message| message_command(s.run(), message, fate))
-}
-
-/// A title in a script is the user's own, so an example's outdated title must not get there.
-fn script_to_extend(s: &Session) -> Result<Rc<CompiledScript>, ScriptError> {
-    let scenario = s.run().scenario();
-    if !scenario.has_outdated_title() || s.player.has_guide() {
-        return s.script();
-    }
-    let untitled = Scenario {
-        title: String::new(),
-        ..scenario.clone()
-    };
-    let text = lightcone_script::print(s.document.labs, &untitled);
-    lightcone_script::compile(s.document.labs, &text, Some(&untitled)).map(Rc::new)
 }
 
 impl Document {

@@ -18,7 +18,7 @@ const LOOKAHEAD_INSTANTS_MAX: usize = 20;
 const INSTANT_RECORDS_MAX: u32 = 5_000;
 
 #[derive(Default)]
-pub(super) struct Commentary {
+pub(in crate::session) struct Commentary {
     /// With the generation of the run that it has read.
     commentator: Option<(u32, Commentator)>,
     latest: Option<Sentence>,
@@ -71,6 +71,10 @@ impl Session {
 }
 
 impl Player {
+    pub(in crate::session) fn take_commentary(&mut self) -> Commentary {
+        std::mem::take(&mut self.commentary)
+    }
+
     /// The time from which the commentary tells a presented run.
     pub(crate) fn commentary_from_us(&self, document: &Document) -> Option<u64> {
         if self.has_guide() {
@@ -161,6 +165,15 @@ fn look_for_caption(s: &Session) -> (u64, bool) {
 }
 
 impl Viewer<'_> {
+    /// Goes on with the commentary of a run that is the same as far as that has read.
+    pub(in crate::session) fn continue_commentary(&mut self, mut commentary: Commentary) {
+        if let Some((generation, _)) = &mut commentary.commentator {
+            *generation = self.document.scenario_cache_key().run_generation;
+        }
+        self.player_mut().commentary = commentary;
+        self.update_commentary();
+    }
+
     /// Call this when the cursor has moved.
     pub(super) fn update_commentary(&mut self) {
         let known = self.player_mut().commentary.commentator.take();

@@ -41,6 +41,26 @@ impl Player {
     pub fn is_presented(&self) -> bool {
         self.talk.is_some()
     }
+
+    /// Whether a later action would surprise the speaker after `actions`. Those of an abandoned
+    /// attempt would, and so would all once the speaker makes the requests. After a fault the prepared
+    /// ones stay, since they show what the fault changes.
+    pub(in crate::session) fn is_unwanted_after(&self, actions: &[Action], later: &Action) -> bool {
+        let takes_over = actions
+            .iter()
+            .any(|action| matches!(action, Action::Request(_)));
+        let is_prepared = |talk: &Talk| {
+            talk.prepared
+                .acts
+                .iter()
+                .any(|planned| planned.act == *later)
+        };
+        !self.has_guide()
+            && self
+                .talk
+                .as_ref()
+                .is_some_and(|talk| takes_over || !is_prepared(talk))
+    }
 }
 
 impl Session {
@@ -112,24 +132,6 @@ impl Session {
                 talk.title.clone()
             }
             _ => self.shown_title(),
-        }
-    }
-
-    /// Removes the later actions that would surprise the speaker after `actions`: those of an
-    /// abandoned attempt, and all of them once the speaker makes the requests. After a fault the
-    /// prepared ones stay, since they show what the fault changes.
-    pub(in crate::session) fn drop_unwanted_actions(&mut self, actions: &[Action]) {
-        let is_by_speaker = !self.player.has_guide() && !self.document.is_api_acting();
-        let (Some(talk), true) = (&self.player.talk, is_by_speaker) else {
-            return;
-        };
-        let is_request = |action: &Action| matches!(action, Action::Request(_));
-        let takes_over = actions.iter().any(is_request);
-        let planned = &self.run().scenario().acts;
-        let mut later = self.run().planned_action_indices();
-        later.retain(|&index| takes_over || talk.is_improvised(&planned[index]));
-        if !later.is_empty() {
-            self.document.remove_planned_actions(&later);
         }
     }
 

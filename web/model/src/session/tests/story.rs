@@ -168,10 +168,12 @@ fn an_isolated_leader_is_replaced_beyond_the_scenarios_end() {
 
 #[test]
 fn a_users_own_steps_stay_and_later_actions_add_theirs() {
-    let mut session = open_at_end("raft-lock", "intro");
-    session
-        .edit_steps(StepEdit::Delete(1))
-        .expect("there is such a step");
+    let mut scenario = open_at_end("raft-lock", "intro").document.scenario();
+    let mut steps = scenario.effective_steps();
+    steps.remove(1);
+    scenario.set_own_steps(steps);
+    let mut session = Session::new(BUILT_IN, scenario);
+    session.viewer().seek_edge(true);
     let before: Vec<String> = texts(&session).into_iter().map(String::from).collect();
     let crash = action_of(crash_options(&session), "Crash S1");
     perform(&mut session, crash);
@@ -208,13 +210,15 @@ fn a_network_setting_at_the_end_replays_the_run_as_a_branch() {
     let mut session = open_at_end("total-order", "intro");
     let hash = session.run().hash();
     assert!(session.is_finished_example());
-    session.replay_with_network(
-        LinkChange {
-            loss_ppm: Some(500_000),
-            ..LinkChange::default()
-        },
-        "50% loss",
-    );
+    session
+        .replay_with_network(
+            LinkChange {
+                loss_ppm: Some(500_000),
+                ..LinkChange::default()
+            },
+            "50% loss",
+        )
+        .unwrap();
     assert_eq!(
         (
             session.player.playback.view_us(),

@@ -10,7 +10,7 @@ use lightcone_spec::Program;
 use lightcone_trace::causality::{is_event, receive_or_drop_record};
 use lightcone_trace::debugger::Handler;
 use lightcone_trace::explanation::{Explanation, Question};
-use lightcone_trace::{MessageId, RecordId};
+use lightcone_trace::{MessageId, RecordId, RecordKind};
 use std::rc::Rc;
 
 /// Diagram height for judging whether a window is too crowded to draw arrows.
@@ -121,7 +121,9 @@ impl View {
             record.is_some_and(|record| record.cause == selected && record.at_us == run.now_us())
         };
         let has_own_step = current.and_then(event_of) == Some(selected);
-        if !has_own_step && event_of(next).is_some_and(is_effect) {
+        let is_receive = selected < run.trace().len()
+            && run.trace().record(selected).kind == RecordKind::Receive;
+        if is_receive && !has_own_step && event_of(next).is_some_and(is_effect) {
             Some(next)
         } else {
             current

@@ -6,12 +6,10 @@
 //! event, and has a *stop*: the record at which playback rests.
 
 use crate::session::{ScenarioCacheKey, completed_run};
-use lightcone_base::format::capitalised;
-use lightcone_diagram::{KeyEvent, ScriptedSteps, StepHeading};
+use lightcone_diagram::{KeyEvent, Rewriting, ScriptedSteps, StepHeading};
 use lightcone_engine::Run;
 use lightcone_engine::story::{self, Story, StoryBuilder, builder_for_clocks};
 use lightcone_protocol::episodes::EpisodeKind;
-use lightcone_scenario::{Scenario, Step};
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{RecordId, RecordKind};
 use std::ops::Range;
@@ -21,9 +19,9 @@ use std::sync::Arc;
 pub struct StoryStep {
     pub event: KeyEvent,
     /// Its text before the user's replacements.
-    original_text: String,
-    /// Whether that text is a sentence of the script.
-    is_from_script: bool,
+    pub(in crate::session) original_text: String,
+    /// Set if that text is the user's, in place of another.
+    pub rewriting: Option<Rewriting>,
     /// The time at which playback rests.
     pub at_us: u64,
     /// The record at which playback rests.
@@ -31,15 +29,6 @@ pub struct StoryStep {
     /// The event that "Why?" explains: an author's, a fault or repair, or the one that decides the
     /// outcome.
     pub explained: RecordId,
-}
-
-impl StoryStep {
-    /// The step as its author wrote it.
-    fn original(&self) -> KeyEvent {
-        let mut event = self.event.clone();
-        event.step.says.clone_from(&self.original_text);
-        event
-    }
 }
 
 /// The steps of a run, in its order.
@@ -51,6 +40,8 @@ pub struct StoryState {
     steps: Vec<StoryStep>,
     /// One sentence for each step of the scenario that cannot be shown.
     problems: Vec<String>,
+    /// The event of each of the scenario's remarks, if the run has it.
+    remark_events: Vec<Option<RecordId>>,
     /// Whether the run is a built-in scenario.
     is_builtin: bool,
     /// The scenario that the steps were written for, and the [time](story_end_us) that they cover.
@@ -65,34 +56,6 @@ pub struct StoryState {
     labels: Option<ClockLabels>,
 }
 
-#[derive(Clone, Debug, PartialEq)]
-pub enum StepEdit {
-    /// Adds a step at the selected event.
-    Add,
-    SetText(usize, String),
-    SetNotes(usize, String),
-    /// Exchanges the events of a step and the next one. Steps are always in the order of their
-    /// events.
-    SwapWithNext(usize),
-    MoveToSelection(usize),
-    Delete(usize),
-    SetTitle(String),
-    SetSubtitle(String),
-}
-
-impl StepEdit {
-    /// Whether both change the same text, so that typing it is one step for undo.
-    pub(in crate::session) fn continues(&self, earlier: &StepEdit) -> bool {
-        match (self, earlier) {
-            (StepEdit::SetText(a, _), StepEdit::SetText(b, _))
-            | (StepEdit::SetNotes(a, _), StepEdit::SetNotes(b, _)) => a == b,
-            (StepEdit::SetTitle(_), StepEdit::SetTitle(_))
-            | (StepEdit::SetSubtitle(_), StepEdit::SetSubtitle(_)) => true,
-            _ => false,
-        }
-    }
-}
-
 impl StoryState {
     pub fn steps(&self) -> &[StoryStep] {
         &self.steps
@@ -100,6 +63,10 @@ impl StoryState {
 
     pub fn problems(&self) -> &[String] {
         &self.problems
+    }
+
+    pub(in crate::session) fn remark_events(&self) -> &[Option<RecordId>] {
+        &self.remark_events
     }
 
     pub(super) fn episodes(&self) -> &Arc<Story> {
@@ -188,7 +155,10 @@ impl StoryState {
         began_as_builtin: bool,
         labels: ClockLabels,
     ) {
-        let has_own_steps = || !current.scenario().effective_steps().is_empty();
+        let has_own_steps = || {
+            let scenario = current.scenario();
+            !scenario.effective_steps().is_empty() || !scenario.remarks().is_empty()
+        };
         let known_records = whole_run.is_none().then(|| current.trace().len());
         let mut run = whole_run.unwrap_or_else(|| {
             if has_own_steps() {
@@ -239,7 +209,7 @@ impl StoryState {
                 at_us: run.trace().record(stop).at_us,
                 stop,
                 explained,
-                is_from_script: scripted.rewritten.contains(&event.id),
+                rewriting: scripted.rewritten.get(&event.id).copied(),
                 original_text: std::mem::replace(&mut event.step.says, reworded),
                 event,
             });
@@ -249,6 +219,7 @@ impl StoryState {
             steps,
             episodes: Arc::new(story),
             problems: resolved.problems,
+            remark_events: scripted.remark_events,
             ..StoryState::default()
         }
     }
@@ -262,7 +233,7 @@ impl StoryState {
 
     /// Whether the scenario or its script has a sentence for a step.
     pub(super) fn has_own_text(&self, index: usize) -> bool {
-        self.steps[index].is_from_script || self.automatic_step(index).is_none()
+        self.steps[index].rewriting.is_some() || self.automatic_step(index).is_none()
     }
 
     pub(super) fn heading(&self, index: usize) -> StepHeading {
@@ -400,119 +371,6 @@ impl StoryState {
         records
             .find_map(|other| run.reasons(other).into_iter().next())
             .map(|(_, reason, _)| reason)
-    }
-
-    /// The steps on the screen as a scenario stores them, followed by those that cannot be shown.
-    fn steps_to_store(&self, run: &Run) -> Result<Vec<Step>, String> {
-        let is_skipped = |own: &Step| self.steps().iter().all(|step| step.original().step != *own);
-        let skipped: Vec<Step> = run
-            .scenario()
-            .own_steps()
-            .into_iter()
-            .filter(is_skipped)
-            .collect();
-        if self.steps().len() + skipped.len() > Step::COUNT_MAX {
-            return Err(format!(
-                "This run has more than {} steps, so they cannot be edited.",
-                Step::COUNT_MAX
-            ));
-        }
-        let run = completed_run(run);
-        Ok(self
-            .steps()
-            .iter()
-            .map(|step| step.original().to_stored(&run))
-            .chain(skipped)
-            .collect())
-    }
-
-    /// The scenario in which an automatic step reads `text`. All steps stay automatic.
-    fn reworded(run: &Run, step: &StoryStep, text: &str) -> Result<Scenario, String> {
-        let mut scenario = run.scenario().clone();
-        let mut replacements = scenario.replacements();
-        replacements
-            .reword_sentences(&step.original_text, text)
-            .map_err(|problem| format!("{}.", capitalised(&problem)))?;
-        scenario.set_replacements(&replacements);
-        Ok(scenario)
-    }
-
-    /// The first microsecond after the last step, whether shown or automatic.
-    fn end_of_steps_us(&self, run: &Run) -> u64 {
-        let run = completed_run(run);
-        let trace = run.trace();
-        let automatic = self.episodes.steps.iter().map(|step| step.first);
-        let known = automatic.filter(|&id| id < trace.len());
-        let times = known.map(|id| trace.record(id).at_us);
-        let last_us = times.chain(self.steps.iter().map(|step| step.at_us)).max();
-        last_us.map_or(0, |us| us + 1)
-    }
-
-    /// The scenario with all steps on the screen and one change, and the label for undo.
-    /// `at_selection` is a new step for the selected event.
-    pub(in crate::session) fn edited(
-        &self,
-        run: &Run,
-        edit: StepEdit,
-        at_selection: Option<Step>,
-    ) -> Result<(&'static str, Scenario), String> {
-        // A new text for an automatic step is stored as a replacement. Any other edit turns all
-        // steps into the scenario's own.
-        if let StepEdit::SetText(index, text) = &edit
-            && let Some(step) = self.steps.get(*index)
-            && step.event.is_automatic()
-        {
-            return Ok(("change a step’s text", Self::reworded(run, step, text)?));
-        }
-
-        let mut steps = self.steps_to_store(run)?;
-        let shown = self.steps().len();
-
-        let no_event = "Select an event that has no step yet.";
-        let label = match edit {
-            StepEdit::Add if steps.len() >= Step::COUNT_MAX => {
-                return Err(format!(
-                    "A scenario can have at most {} steps.",
-                    Step::COUNT_MAX
-                ));
-            }
-            StepEdit::Add => {
-                steps.insert(
-                    self.current_step(run).map_or(0, |current| current + 1),
-                    at_selection.ok_or(no_event)?,
-                );
-                "add a step"
-            }
-            StepEdit::SetText(index, text) if index < shown => {
-                steps[index].says = text.trim().into();
-                "change a step’s text"
-            }
-            StepEdit::SetNotes(index, notes) if index < shown => {
-                steps[index].notes = notes;
-                "change speaker notes"
-            }
-            StepEdit::SwapWithNext(index) if index + 1 < shown => {
-                let events = [index, index + 1].map(|index| steps[index].event.clone());
-                steps.swap(index, index + 1);
-                [steps[index].event, steps[index + 1].event] = events;
-                "reorder steps"
-            }
-            StepEdit::MoveToSelection(index) if index < shown => {
-                steps[index].event = at_selection.ok_or(no_event)?.event;
-                "move a step"
-            }
-            StepEdit::Delete(index) if index < shown => {
-                steps.remove(index);
-                "delete a step"
-            }
-            _ => return Err("That step no longer exists.".into()),
-        };
-
-        let mut scenario = run.scenario().clone();
-        scenario.set_own_steps(steps);
-        // What the user adds to the run later still gets its steps.
-        scenario.set_automatic_steps_from_us(Some(self.end_of_steps_us(run)));
-        Ok((label, scenario))
     }
 }
 

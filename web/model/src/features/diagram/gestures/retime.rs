@@ -141,7 +141,11 @@ pub fn target_position(
                 .find(|hitbox| !hitbox.link && (hitbox.message, hitbox.copy) == (id, copy))?;
             Some(((from.0 + to.0) / 2.0, (from.1 + to.1) / 2.0))
         }
-        MenuTarget::Link(..)
+        MenuTarget::Event(_)
+        | MenuTarget::Step(_)
+        | MenuTarget::ChangeAction(_)
+        | MenuTarget::AtOnce
+        | MenuTarget::Link(..)
         | MenuTarget::LinkFaults(..)
         | MenuTarget::Name(_)
         | MenuTarget::RequestOptions(..) => None,

@@ -11,7 +11,7 @@ use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{Axis, DiagramIndex, FigurePreset};
 use lightcone_engine::Run;
 use lightcone_exercises::report::{
-    Report, ReportFigures, ReportInput, ReportSection, begin_with_system,
+    Report, ReportFigures, ReportInput, ReportSection, begin_with_system, move_questions,
 };
 use lightcone_figures::experiment::chart_scene;
 use lightcone_figures::figure::{Moment, ViewFigure};
@@ -96,10 +96,15 @@ impl SavedRun {
         let mut endless = s.document.scenario();
         endless.until_us = 0;
         let level = s.figure_detail();
+        // An example loses its title with the first edit.
+        let named = match &*run.scenario().title {
+            "" => &s.document.tree().original_scenario,
+            _ => run.scenario(),
+        };
         SavedRun {
             scenario: run.scenario().to_json_line(),
             fingerprint: xxh64(endless.to_json_line().as_bytes(), 0),
-            origin: format!("{}.{}", s.lab().spec().id, run.scenario().name()),
+            origin: format!("{}.{}", s.lab().spec().id, named.name()),
             title: s.title(),
             is_program: s.document.program().is_some(),
             records: run.trace().len(),
@@ -113,12 +118,8 @@ impl SavedRun {
         }
     }
 
-    /// Simulates and draws the run when it is first needed.
-    pub(super) fn draw(
-        &self,
-        platform: &dyn Platform,
-        section: &Section,
-    ) -> Result<(&Run, Rc<ReportFigures>), String> {
+    /// The run, which is simulated when it is first needed.
+    fn simulate(&self, platform: &dyn Platform) -> Result<&Run, String> {
         if self.is_program && !platform.has_part(Part::Interpreter) {
             // Another tab has added it while the dialog was open.
             return Err("Open the report again to load the Python interpreter.".into());
@@ -130,7 +131,16 @@ impl SavedRun {
             run.seek_time(run.scenario().until_us, missing);
             Ok(run)
         });
-        let run = run.as_ref()?;
+        Ok(run.as_ref()?)
+    }
+
+    /// Draws the run when it is first needed.
+    pub(super) fn draw(
+        &self,
+        platform: &dyn Platform,
+        section: &Section,
+    ) -> Result<(&Run, Rc<ReportFigures>), String> {
+        let run = self.simulate(platform)?;
         let key = (section.visible_only, section.input.questions.clone());
         let mut cached = self.figures.borrow_mut();
         cached.take_if(|(known, _)| *known != key);
@@ -193,6 +203,18 @@ impl Section {
         match &self.content {
             Content::Run(run) => Some(run),
             Content::Experiment(_) | Content::Picture { .. } => None,
+        }
+    }
+
+    /// Call this before the section takes the run of another.
+    pub(super) fn move_questions_to(&mut self, other: &Section, platform: &dyn Platform) {
+        let (Content::Run(old), Some(new)) = (&self.content, other.run()) else {
+            return;
+        };
+        if !self.input.questions.is_empty()
+            && let (Ok(old), Ok(new)) = (old.simulate(platform), new.simulate(platform))
+        {
+            move_questions(&mut self.input.questions, old, new);
         }
     }
 
