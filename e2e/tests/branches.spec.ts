@@ -30,7 +30,7 @@ async function branched(page: Page): Promise<void> {
   const section = await showSection(page, 'Delays and failures');
   await andPause(page, async () => {
     await choose(section, 'Crash', 'Crash P2');
-    await expect(page.locator('.notice')).toContainText(/Result at 104 ms: refused: P2 is down.* kept as “main”/);
+    await expect(page.locator('.notice')).toContainText(/kept as “main”\. This change drops 1 action: “P2: local”/);
   });
   await expect.poll(() => shown(page)).toBe('crash P2 at 60 ms');
   await page.evaluate(() => window.lightcone.run(104));

@@ -59,7 +59,7 @@ const ACTIONS: Action[] = [
           for (let i = 0; i < 12 && !/^message "hello"/i.test((await says.textContent()) ?? ''); i++) await page.keyboard.press('ArrowDown');
           await page.keyboard.press('Enter');
         }, walkTo(/^Go back and drop/)),
-        then: /^drop message "hello"/,
+        then: /^drop hello to P2/,
       },
       { mouse: click(named('Show both')), touch: tap(named('Show both')), keys: key('b'), then: /main$/ },
     ],

@@ -1,8 +1,9 @@
 // Runs that the user makes: drawn by hand, or typed and compared under two settings.
 import type { Page } from '@playwright/test';
+import { clean } from '../axe.ts';
 import { expect, test } from '../fixtures.ts';
 import { drag, frames, isSmall, place, type Point, records, scriptText, start, toEnd } from '../helpers.ts';
-import { button, choose, expandSection } from '../screen.ts';
+import { button, choose, expandSection, region } from '../screen.ts';
 
 /** The point on a lane at a fraction of the diagram's width. */
 async function on(page: Page, lane: number, share: number): Promise<Point> {
@@ -75,6 +76,43 @@ test('a typed sequence is compared under MESI and MOESI, and Raft with and witho
   await expect(leader('on')).toContainText('S1leader, term 1');
 });
 
+test('actions are sent at once, changed and removed in the picture', async ({ page }) => {
+  const sends = async () => (await records(page, 'send')).map((r) => `${r.node} ${r.label}`);
+  await start(page, '#lab=causal-multicast');
+  await choose(page, /^Lab: /, 'New run…');
+  await button(page.getByRole('dialog', { name: 'New run' }), 'Create run').click();
+  await choose(page, 'Choose a request', 'Several at once…');
+  await clean(page, 'requests at once');
+  await page.getByLabel('Request of P2').selectOption('nothing');
+  await page.getByLabel('Request of P3').selectOption({ index: 1 });
+  await button(page, 'Send at once').click();
+  await toEnd(page);
+  const [first, second] = await records(page, 'send');
+  expect([first!.node, second!.node, second!.at_us]).toEqual(['P1', 'P3', first!.at_us]);
+  expect((await place(page, second!.id)).x).toBeCloseTo((await place(page, first!.id)).x, 0);
+
+  await press(page, await place(page, second!.id));
+  await button(page, 'Edit action…').click();
+  await page.getByRole('menuitem', { name: 'Change…' }).click();
+  const form = page.getByRole('dialog', { name: 'Change the action' });
+  await expect(form.getByLabel('Process')).toBeFocused();
+  await form.getByLabel('Process').selectOption('P2');
+  await form.getByRole('textbox').first().fill('tea');
+  await clean(page, 'the form for an action');
+  await page.keyboard.press('Enter');
+  await expect.poll(sends).toEqual([expect.stringMatching(/^P1 .*hello/), expect.stringMatching(/^P2 .*tea/)]);
+
+  await frames(page);
+  await press(page, await place(page, first!.id));
+  await expect(page.getByText('Event P1.1')).toBeAttached();
+  await page.keyboard.press('Delete');
+  await expect.poll(sends).toEqual([expect.stringMatching(/^P2 .*tea/)]);
+  await expect(region(page, 'What happens')).not.toContainText('hello');
+  await region(page, 'What happens').getByRole('button', { name: /multicasts/ }).click();
+  await page.keyboard.press('Delete');
+  await expect.poll(sends).toEqual([]);
+});
+
 test('a run is built and corrected by clicking, and its pictures are collected in a report', async ({ page }) => {
   await start(page);
   await choose(page, /^Lab: /, 'New run…');
@@ -86,7 +124,8 @@ test('a run is built and corrected by clicking, and its pictures are collected i
     await toEnd(page);
   }
   const steps = await expandSection(page, 'What happens');
-  await button(steps, /^Remove action: P1/).click();
+  await button(steps, 'Edit action…').first().click();
+  await page.getByRole('menuitem', { name: /^Remove “P1/ }).click();
   await expect.poll(async () => (await records(page, 'send')).map((r) => r.node)).toEqual(['P2']);
 
   const report = page.getByRole('dialog', { name: 'Report' });

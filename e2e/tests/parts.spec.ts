@@ -23,7 +23,8 @@ async function hold(page: Page, files: RegExp): Promise<() => void> {
 test('a card opens its lab without the other parts, and a failed download can be tried again', async ({ page }) => {
   const sendShell = await hold(page, /_bg\.wasm$/);
   // Without the list of files, the page does not try again by itself.
-  const otherParts = /\/parts\/(?!raft-lock)/;
+  // An action is written into the run's script.
+  const otherParts = /\/parts\/(?!raft-lock|script)/;
   for (const files of [otherParts, /files\.js/]) await page.route(files, (route) => route.abort());
   await page.goto('./', { waitUntil: 'commit' });
   await expect(page.locator('lab-thumbnail[drawn]')).toHaveCount(8);

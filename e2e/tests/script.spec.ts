@@ -71,8 +71,8 @@ test('an empty line offers commands, and a click on its time makes it overlap', 
   await page.getByRole('button', { name: /^Line 3 starts/ }).click();
   await clean(page, 'the choice of a start');
   await button(page, 'Together with the previous line').click();
-  await expect(scriptText(page)).toHaveValue('lab raft-lock\ntimeout S1\nwait 0\ntimeout S2');
-  await expect(button(page, 'Line 4 starts at 0 ms')).toBeVisible();
+  await expect(scriptText(page)).toHaveValue('lab raft-lock\ntimeout S1 & timeout S2\n');
+  await expect(page.getByRole('button', { name: /^Line 3 starts/ })).toBeHidden();
   await page.keyboard.press('ControlOrMeta+z');
   await expect(scriptText(page)).toHaveValue('lab raft-lock\ntimeout S1\ntimeout S2');
 });

@@ -68,7 +68,7 @@ test('a lecturer adds, words, reorders and deletes steps, and they are stored an
   await expect(steps(page)).toHaveText([/^1 S1 asks for <b>votes<\/b>\.$/, /times out first/, /S1, crashes/, /Three of five/]);
   await toEnd(page);
   expect(await hash(page)).toBe(original);
-  expect(await page.evaluate(() => window.lightcone.scenario())).toMatchObject({ steps: { 0: { notes: 'Ask who may vote.' } } });
+  expect(await page.evaluate(() => window.lightcone.scenario())).toMatchObject({ remarks: { 0: { notes: 'Ask who may vote.' } } });
   await headerCommand(page, 'Present');
   await page.keyboard.press('Home');
   await page.keyboard.press('ArrowRight');

@@ -1,18 +1,20 @@
-//! The context menu of a process, message, drawn arrow or link.
+//! The context menu of a process, message, event, step, drawn arrow or link.
 
 use crate::platform;
 use crate::ui::controls::send;
-use crate::ui::forms::LinkForm;
+use crate::ui::forms::{AtOnceForm, ChangeActionForm, LinkForm};
 use crate::ui::script::NameForm;
 use lightcone_base::format::{capitalised, format_ms};
 use lightcone_diagram::LaneHeading;
 use lightcone_model::Model;
 use lightcone_model::features::actions::{faults, situation_requests};
+use lightcone_model::features::script::ScriptCommand;
 use lightcone_model::page::command::{
     Command, MenuRequest, MenuTarget, disabled_reason, move_lane_command,
 };
 use lightcone_model::session::{
-    DrawnArrow, NameTarget, PlayerCommand, Session, ViewCommand, message_route, requests,
+    CommandEdit, DrawnArrow, NameTarget, PlayerCommand, Session, ViewCommand, actions_at,
+    message_route, requests,
 };
 use lightcone_spec::DELAY_US_MIN;
 use lightcone_trace::frame::Status;
@@ -24,8 +26,8 @@ use yew::prelude::*;
 const DELAYS_MS: [u64; 3] = [10, 50, 200];
 /// Maximum height of an entry; must match static/styles/system.css.
 const ENTRY_HEIGHT_PX: usize = 44;
-/// Height of the link form.
-const LINK_FORM_HEIGHT_PX: usize = 470;
+/// Height of the link form, which is the tallest.
+const FORM_HEIGHT_PX: usize = 470;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct Props {
@@ -79,11 +81,11 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
     let (x, y) = props.menu.position_px;
     let (title, entries) = title_and_entries(&s, props.menu);
     // Show the time, since a user who clicks a lane's past might expect to act there.
-    let is_link = matches!(props.menu.target, MenuTarget::Link(..));
+    let is_form = props.menu.target.is_form();
     let is_node = matches!(props.menu.target, MenuTarget::Node(_));
     let now = is_node.then(|| format!("now, at {}", format_ms(s.player.playback.now_us())));
-    let height_px = if is_link {
-        LINK_FORM_HEIGHT_PX
+    let height_px = if is_form {
+        FORM_HEIGHT_PX
     } else {
         ENTRY_HEIGHT_PX * (entries.len().max(1) + 1)
     };
@@ -114,6 +116,23 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
                 <NameForm {model} {target} {on_command} />
             },
         ),
+        MenuTarget::ChangeAction(record) => {
+            let action = actions_at(&s, record)
+                .into_iter()
+                .find_map(|action| action.changeable);
+            let form = action.map(|action| {
+                html! {
+                    <ChangeActionForm {model} {record} {action} {on_command} />
+                }
+            });
+            ("dialog", form.unwrap_or_default())
+        }
+        MenuTarget::AtOnce => (
+            "dialog",
+            html! {
+                <AtOnceForm {model} {on_command} />
+            },
+        ),
         _ => ("menu", entries.into_iter().map(item).collect()),
     };
     html! {
@@ -124,7 +143,7 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
             oncontextmenu={|e: MouseEvent| e.prevent_default()}
         >
             <div
-                class={classes!("context", is_link.then_some("link-form"))}
+                class={classes!("context", is_form.then_some("link-form"))}
                 {role}
                 aria-label={title.clone()}
                 {style}
@@ -147,13 +166,58 @@ pub(crate) fn ContextMenu(props: &Props) -> Html {
 fn title_and_entries(s: &Session, menu: MenuRequest) -> (String, Vec<MenuEntry>) {
     match menu.target {
         MenuTarget::Node(node) => node_entries(s, node, menu),
-        MenuTarget::Message(id, copy) => message_entries(s, id, copy),
+        MenuTarget::Message(id, copy) => {
+            let (title, mut entries) = message_entries(s, id, copy);
+            entries.extend(action_entries(s, menu));
+            (title, entries)
+        }
+        MenuTarget::Event(_) | MenuTarget::Step(_) => {
+            let mut entries = action_entries(s, menu);
+            if entries.is_empty() {
+                let reason = Some("The protocol has done this by itself.");
+                entries.push(MenuEntry::new("remove", Command::Menu(None)).disabled(reason));
+            }
+            ("Edit the run".into(), entries)
+        }
+        MenuTarget::ChangeAction(_) => ("Change the action".into(), Vec::new()),
+        MenuTarget::AtOnce => ("Requests at the same instant".into(), Vec::new()),
         MenuTarget::RequestOptions(arrow) => arrow_request_entries(s, arrow),
         MenuTarget::LinkFaults(a, b) => link_entries(s, a, b, menu),
         MenuTarget::Link(..) => ("Link settings".into(), Vec::new()),
         MenuTarget::Name(NameTarget::Process(_)) => ("Name of the process".into(), Vec::new()),
         MenuTarget::Name(NameTarget::Event(_)) => ("Name of the event".into(), Vec::new()),
     }
+}
+
+/// The edits of the actions behind an event, an arrow or a step. Each action's removal names it.
+fn action_entries(s: &Session, menu: MenuRequest) -> Vec<MenuEntry> {
+    let mut entries = Vec::new();
+    for action in menu.target.actions(s).unwrap_or_default() {
+        let edit = |text: &str, edit| {
+            MenuEntry::new(text, ScriptCommand::EditCommand(action.record, edit))
+        };
+        entries.push(edit(
+            &format!("remove “{}”", action.label),
+            CommandEdit::Remove,
+        ));
+        if action.changeable.is_some() {
+            let form = MenuTarget::ChangeAction(action.record);
+            entries.push(MenuEntry::new(
+                "change…",
+                Command::open_menu(form, menu.position_px),
+            ));
+        }
+        if action.can_start_with_previous {
+            entries.push(edit("start with previous", CommandEdit::StartWithPrevious));
+        }
+        if action.can_move_before_previous {
+            entries.push(edit(
+                "move before previous",
+                CommandEdit::MoveBeforePrevious,
+            ));
+        }
+    }
+    entries
 }
 
 /// A long press soon after a tap also counts as a double click, but did not begin in the menu.
@@ -314,9 +378,8 @@ fn message_entries(s: &Session, id: u32, copy: u16) -> (String, Vec<MenuEntry>) 
     )];
     if !s.is_holding() {
         for ms in DELAYS_MS.into_iter() {
-            let remaining_us = flight.map_or(0, |f| {
-                (f.arrive_us as f64 - s.player.playback.view_us()).max(0.0) as u64
-            });
+            let now_us = s.player.playback.now_us();
+            let remaining_us = flight.map_or(0, |f| f.arrive_us.saturating_sub(now_us));
             entries.push(entry(
                 format!("delay by {ms} ms"),
                 MessageChange::DeliverIn(remaining_us + ms * 1000),

@@ -253,3 +253,14 @@ pub(crate) fn manual_link(page: &str) -> Html {
         </a>
     }
 }
+
+/// Below the button, since a key gives no position.
+pub(crate) fn menu_position(e: &MouseEvent) -> (i32, i32) {
+    e.target_dyn_into::<web_sys::HtmlElement>().map_or_else(
+        || client_position(e),
+        |button| {
+            let area = button.get_bounding_client_rect();
+            (area.left() as i32, area.bottom() as i32)
+        },
+    )
+}

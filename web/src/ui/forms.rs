@@ -1,6 +1,8 @@
 //! Forms for requests, the network, faults and the setup.
 
 mod argument;
+mod at_once;
+mod change_action;
 mod faults;
 mod field;
 mod link;
@@ -13,6 +15,8 @@ mod setup;
 mod slider;
 mod switches;
 
+pub(crate) use at_once::AtOnceForm;
+pub(crate) use change_action::ChangeActionForm;
 pub(crate) use faults::FaultButtons;
 pub(crate) use link::LinkForm;
 pub(crate) use network::NetworkSection;

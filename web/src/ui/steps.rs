@@ -1,17 +1,15 @@
 //! "What happens": the list of steps, its editor, and the card with the current step.
 
 use crate::platform;
-use crate::ui::controls::{ControlProps, TextField, send, use_size};
+use crate::ui::controls::{ControlProps, TextField, menu_position, send, use_size};
 use crate::ui::screen::SectionProps;
 use lightcone_model::Model;
 use lightcone_model::features::script::ScriptCommand;
-use lightcone_model::page::command::Command;
+use lightcone_model::page::command::{Command, MenuTarget};
 use lightcone_model::page::parts::Part;
 use lightcone_model::page::screen::{ScreenCommand, Section, Sheet};
-use lightcone_script::Placement;
-
-use lightcone_model::session::{CommandEdit, PlayerCommand, Session, StepEdit, StoryStep};
-use lightcone_scenario::{Step, TITLE_BYTES_MAX};
+use lightcone_model::session::{PlayerCommand, Session, StepEdit, StoryStep, lost_texts};
+use lightcone_scenario::{Remark, Step, TITLE_BYTES_MAX};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -35,13 +33,7 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
     };
     let item = |index: usize| {
         if props.frame.is_expanded {
-            render_editor(
-                &props.model,
-                &s,
-                index,
-                &s.view.story.steps()[index],
-                on_command,
-            )
+            render_editor(&s, index, &s.view.story.steps()[index], on_command)
         } else {
             render_step(&s, index, current, on_command)
         }
@@ -61,11 +53,10 @@ pub(crate) fn StepsSection(props: &SectionProps) -> Html {
             } else if s.view.story.steps().is_empty() {
                 <p class="note">{ "Nothing has happened yet. Send a request to start." }</p>
             }
-            <ol
-                ref={list}
-            >
-                { for listed.map(item) }
-            </ol>
+            if props.frame.is_expanded {
+                { for lost_texts(&s).into_iter().map(|lost| render_lost_text(&s, lost, on_command)) }
+            }
+            <ol ref={list}>{ for listed.map(item) }</ol>
             if props.frame.is_expanded {
                 for problem in s.view.story.problems() {
                     <p class="note">{ problem }</p>
@@ -89,9 +80,12 @@ fn render_step(
     on_command: &Callback<Command>,
 ) -> Html {
     let class = (current < Some(index)).then_some("later");
+    let target = MenuTarget::Step(index);
     html! {
         <li {class} key={index}>
             <button
+                onkeydown={remove_on_delete(on_command, target)}
+                oncontextmenu={open_menu(on_command, target)}
                 aria-current={(current == Some(index)).then_some("step")}
                 onclick={send(on_command, PlayerCommand::GoToStep(index))}
             >
@@ -174,7 +168,6 @@ fn render_title_editor(s: &Session, on_command: &Callback<Command>) -> Html {
 }
 
 fn render_editor(
-    model: &Model,
     s: &Session,
     index: usize,
     step: &StoryStep,
@@ -191,7 +184,16 @@ fn render_editor(
         }
     };
     let is_current = s.view.story.current_step(s.run()) == Some(index);
-    let later = (number < s.view.story.steps().len()).then_some(StepEdit::SwapWithNext(index));
+    // Automatic sentences belong to their events, so only written ones can change places.
+    let swap = |first: usize| {
+        let pair = s.view.story.steps().get(first..first + 2)?;
+        let has_text =
+            |step: &StoryStep| step.written_text().is_some() || !step.event.step.notes.is_empty();
+        pair.iter()
+            .any(has_text)
+            .then_some(StepEdit::SwapWithNext(first))
+    };
+    let later = swap(index);
     html! {
         <li class={classes!("step-editor", is_current.then_some("current"))} key={step.event.id}>
             <button
@@ -225,7 +227,7 @@ fn render_editor(
                 { button(
                     "Up",
                     format!("Move step {number} up"),
-                    index.checked_sub(1).map(StepEdit::SwapWithNext),
+                    index.checked_sub(1).and_then(swap),
                 ) }
                 { button("Down", format!("Move step {number} down"), later) }
                 { button("Remove sentence", format!("Remove sentence {number}"), Some(StepEdit::Delete(index))) }
@@ -233,59 +235,106 @@ fn render_editor(
                     { button(
                         "Move here",
                         format!("Move here: step {number}"),
-                        Some(StepEdit::MoveToSelection(index)), ) } } </div>
-            { deferred!(<StepActions model={model.clone()} {index} {on_command} />) }
+                        Some(StepEdit::MoveToSelection(index)),
+                    ) }
+                }
+                { edit_action_button(s, MenuTarget::Step(index), on_command) }
+            </div>
         </li>
     }
 }
 
-#[derive(Properties, PartialEq)]
-struct StepActionsProps {
-    model: Model,
-    index: usize,
-    on_command: Callback<Command>,
+/// A text of the user's whose event the run lacks.
+fn render_lost_text(s: &Session, lost: Remark, on_command: &Callback<Command>) -> Html {
+    let edit =
+        |edit: fn(Remark) -> StepEdit| send(on_command, Command::EditSteps(edit(lost.clone())));
+    html! {
+        <div class="lost-text" role="group" aria-label="Text without an event">
+            <p class="note">
+                { "This text’s event is gone. Click another event to move it there." }
+            </p>
+            for text in [&lost.says, &lost.notes].into_iter().filter(|text| !text.is_empty()) {
+                <p>{ text }</p>
+            }
+            if s.view.selection.selected()[0].is_some() {
+                <button class="quiet more" onclick={edit(StepEdit::PlaceLost)}>
+                    { "Move here" }
+                </button>
+            }
+            <button
+                class="quiet more"
+                onclick={edit(StepEdit::DeleteLost)}
+            >
+                { "Delete text" }
+            </button>
+        </div>
+    }
 }
 
-/// The actions that a step tells, each with the buttons that correct it.
-#[component]
-fn StepActions(props: &StepActionsProps) -> Html {
-    let s = props.model.get();
-    let Some(Ok(script)) = platform::has_part(Part::SCRIPT).then(|| s.script()) else {
-        return Html::default();
-    };
-    let render_action = |command: Placement| {
-        let text = &script.text()[command.span.clone()];
-        let button = |label: &'static str, change: CommandEdit| {
-            let onclick = send(
-                &props.on_command,
-                ScriptCommand::EditCommand(command.span.start, change),
-            );
-            html! {
-                <button class="quiet more" aria-label={format!("{label}: {text}")} {onclick}>{ label }</button>
-            }
-        };
-        let mut earlier = script.placements.iter().filter(|other| other.has_action());
-        let previous = earlier.rfind(|other| other.line < command.line);
-        html! {
-            <div class="step-action">
-                <code>{ text }</code>
-                { button("Remove action", CommandEdit::Remove) }
-                if previous.is_some_and(|previous| previous.time != command.time) {
-                    { button("Start with previous", CommandEdit::StartWithPrevious) }
-                }
-            </div>
+/// Whether a menu would have an action to edit.
+pub(crate) fn has_actions(s: &Session, target: MenuTarget) -> bool {
+    // The script of a live run would be written again in every frame.
+    let is_known = platform::has_part(Part::SCRIPT) && !s.player.playback.is_live();
+    is_known && target.actions(s).is_some_and(|actions| !actions.is_empty())
+}
+
+pub(crate) fn remove_on_delete(
+    on_command: &Callback<Command>,
+    target: MenuTarget,
+) -> Callback<KeyboardEvent> {
+    let on_command = on_command.clone();
+    Callback::from(move |e: KeyboardEvent| {
+        if matches!(&*e.key(), "Delete" | "Backspace") && !e.repeat() {
+            // The page's own shortcut would go on to remove the selected event's action.
+            e.prevent_default();
+            e.stop_propagation();
+            on_command.emit(ScriptCommand::RemoveAt(target).into());
         }
-    };
-    s.commands_of_step(props.index)
-        .into_iter()
-        .map(render_action)
-        .collect()
+    })
+}
+
+pub(crate) fn open_menu(
+    on_command: &Callback<Command>,
+    target: MenuTarget,
+) -> Callback<MouseEvent> {
+    on_command.reform(move |e: MouseEvent| {
+        e.prevent_default();
+        Command::open_menu(target, menu_position(&e))
+    })
+}
+
+/// The selected event, or else the current step. An example offers no edit until the user has pointed
+/// at an event, and playback would take the button away at once.
+pub(crate) fn edit_target(s: &Session) -> Option<MenuTarget> {
+    let is_resting = s.document.has_script() && !s.player.playback.is_playing();
+    let step = s.view.story.current_step(s.run()).filter(|_| is_resting);
+    let event = s.view.selection.selected()[0].map(MenuTarget::Event);
+    event.or(step.map(MenuTarget::Step))
+}
+
+pub(crate) fn edit_action_button(
+    s: &Session,
+    target: MenuTarget,
+    on_command: &Callback<Command>,
+) -> Html {
+    html! {
+        if has_actions(s, target) {
+            <button
+                class="quiet more edit-action"
+                aria-haspopup="menu"
+                onclick={open_menu(on_command, target)}
+            >
+                { "Edit action…" }
+            </button>
+        }
+    }
 }
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct CurrentStepProps {
     pub model: Model,
     pub has_why_link: bool,
+    pub can_edit: bool,
     pub on_command: Callback<Command>,
 }
 
@@ -296,6 +345,7 @@ pub(crate) fn CurrentStep(
     CurrentStepProps {
         model,
         has_why_link,
+        can_edit,
         on_command,
     }: &CurrentStepProps,
 ) -> Html {
@@ -331,6 +381,16 @@ pub(crate) fn CurrentStep(
                     { " " }
                     if *has_why_link {
                         <button class="link inline" onclick={why}>{ "Why?" }</button>
+                    }
+                    if let Some(target) = edit_target(&s).filter(|target| *can_edit && has_actions(&s, *target)) {
+                        { " " }
+                        <button
+                            class="link inline"
+                            aria-haspopup="menu"
+                            onclick={open_menu(on_command, target)}
+                        >
+                            { "Edit action…" }
+                        </button>
                     }
                 </p>
             } else {

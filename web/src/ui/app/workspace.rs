@@ -154,7 +154,12 @@ impl App {
                     }
                 </section>
                 if has_step_card {
-                    <CurrentStep model={model.clone()} {has_why_link} {on_command} />
+                    <CurrentStep
+                        model={model.clone()}
+                        {has_why_link}
+                        can_edit={page.mode == PageMode::Normal}
+                        {on_command}
+                    />
                 } else if page.is_presenting() && page.guide.player.is_none() {
                     { presentation::caption(page, on_command) }
                 }
@@ -164,7 +169,8 @@ impl App {
                     on_command,
                 ) }
                 if let Some(menu) = page.dialogs.context_menu {
-                    { deferred!(<ContextMenu model={model.clone()} {menu} {on_command} />) }
+                    // A menu that turns into a form is mounted again, which gives its first field the focus.
+                    { deferred!(<ContextMenu key={u8::from(menu.target.is_form())} model={model.clone()} {menu} {on_command} />) }
                 }
             </main>
         }

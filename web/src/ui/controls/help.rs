@@ -69,7 +69,7 @@ const SHORTCUTS: [(&str, &str); 31] = [
     ),
     (
         "Delete",
-        "while editing the diagram, delete the selected event or message",
+        "remove the action behind the selected event, arrow or step",
     ),
     ("Ctrl Z", "undo; Ctrl Shift Z or Ctrl Y to redo"),
     ("[ ]", "go to the previous or next branch"),

@@ -13,6 +13,7 @@ use super::{SceneRef, drag_request, lane_buttons, lane_reorder};
 use crate::platform;
 use crate::ui::controls::{DRAG_THRESHOLD_PX, LONG_PRESS_MS, client_position, select_command};
 use crate::ui::script::HeldMessages;
+use crate::ui::steps::has_actions;
 use crate::ui::system::point_at_message;
 use gloo_timers::callback::Timeout;
 use keyboard::cut_command_for_key;
@@ -777,13 +778,11 @@ impl Diagram {
     }
 
     fn open_menu_at(&self, ctx: &Context<Self>, at: Point, client: (i32, i32)) {
-        let on_event = painted(ctx).event_at(at).is_some();
-        let message = if on_event {
-            None
-        } else {
-            Self::message_at(ctx, at)
+        let target = match painted(ctx).event_at(at).map(MenuTarget::Event) {
+            Some(event) => has_actions(&ctx.props().model.get(), event).then_some(event),
+            None => Self::message_at(ctx, at),
         };
-        let target = message.or_else(|| painted(ctx).lane_at(at).map(MenuTarget::Node));
+        let target = target.or_else(|| painted(ctx).lane_at(at).map(MenuTarget::Node));
         if let Some(target) = target {
             emit(ctx, Command::open_menu(target, client));
         }

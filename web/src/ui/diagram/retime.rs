@@ -31,7 +31,11 @@ pub(super) fn focus_ring_and_label(
             svg_circle("key-mark", (x, y), 11.0),
             format!("message {}", s.run().quoted_message_label(id)),
         ),
-        MenuTarget::Link(..)
+        MenuTarget::Event(_)
+        | MenuTarget::Step(_)
+        | MenuTarget::ChangeAction(_)
+        | MenuTarget::AtOnce
+        | MenuTarget::Link(..)
         | MenuTarget::LinkFaults(..)
         | MenuTarget::Name(_)
         | MenuTarget::RequestOptions(..) => {

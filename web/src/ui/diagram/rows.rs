@@ -1,7 +1,8 @@
 //! A run as rows: the lanes' names, the scrolling picture, and the sentences as real text.
 
 use super::lane_buttons::first_lane_button;
-use crate::ui::controls::{client_position, send, use_size};
+use crate::ui::controls::{menu_position, send, use_size};
+use crate::ui::steps::{open_menu, remove_on_delete};
 use lightcone_diagram::font::text_width;
 use lightcone_diagram::scene::Point;
 use lightcone_diagram::{LaneHeading, Rows, StepRow};
@@ -190,17 +191,6 @@ fn name_button(lane: &LaneHeading, on_command: &Callback<Command>) -> Html {
     }
 }
 
-/// Below the button, since a key gives no position.
-fn menu_position(e: &MouseEvent) -> (i32, i32) {
-    e.target_dyn_into::<HtmlElement>().map_or_else(
-        || client_position(e),
-        |button| {
-            let area = button.get_bounding_client_rect();
-            (area.left() as i32, area.bottom() as i32)
-        },
-    )
-}
-
 fn step_list(s: &Session, rows: &Rows, on_command: &Callback<Command>) -> Html {
     let current = s.current_row();
     let revealed = s.revealed_row_count();
@@ -246,7 +236,9 @@ fn step_button(
     let is_one_paragraph =
         last_y - row.number_at.1 <= LEADING_MAX_PX * row.lines.len().saturating_sub(1) as f32;
     let place = |(x, y): Point| format!("left:{:.1}px;top:{:.1}px", x - left, y - top);
-    let step = s.view.step_of_row(row).map(PlayerCommand::GoToStep);
+    let index = s.view.step_of_row(row);
+    let step = index.map(PlayerCommand::GoToStep);
+    let target = index.map(MenuTarget::Step);
     let (time_at, time) = &row.time;
     html! {
         <button
@@ -254,6 +246,8 @@ fn step_button(
             {style}
             aria-current={is_current.then_some("step")}
             onclick={step.map(|command| send(on_command, command))}
+            onkeydown={target.map(|target| remove_on_delete(on_command, target))}
+            oncontextmenu={target.map(|target| open_menu(on_command, target))}
         >
             <i class="number" style={place(row.number_at)}>{ row.number }</i>
             { " " }

@@ -33,7 +33,15 @@ pub(crate) fn SettingInput(props: &Props) -> Html {
     };
     let number_input = |[value, min, max]: [String; 3], on_edit: &Callback<FieldEdit>| {
         html! {
-            <TextField name={p.label()} input_type="number" {value} {min} {max} {is_transient} {on_edit} />
+            <TextField
+                name={p.label()}
+                input_type="number"
+                {value}
+                {min}
+                {max}
+                {is_transient}
+                {on_edit}
+            />
         }
     };
     let on_text = on_change.reform(|edit: FieldEdit| edit.map(quote));

@@ -125,7 +125,9 @@ pub(crate) fn NetworkSection(props: &SectionProps) -> Html {
             />
             { own_links(&s, props.frame.is_expanded, on_command) }
             <datalist id={PERCENT_STOPS}>
-                for percent in [10, 20, 30, 50] { <option value={percent.to_string()} /> }
+                for percent in [10, 20, 30, 50] {
+                    <option value={percent.to_string()} />
+                }
             </datalist>
             { percent_slider("Loss", network.loss_ppm, loss, is_holding, on_command) }
             if let Some((change, name)) = s.document.late_network_change().filter(|_| !is_holding) {

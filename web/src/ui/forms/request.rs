@@ -4,13 +4,13 @@ use super::argument::{ArgumentInput, ArgumentValues};
 use super::faults::process_label;
 use super::run_switches::RunSwitches;
 use crate::ui::controls::{
-    ControlProps, Dropdown, close_and_send, edit_state, menu_item, select_option, select_row,
-    selected_index, send, set_state,
+    ControlProps, Dropdown, close_and_send, close_dropdown, edit_state, menu_item, menu_position,
+    select_option, select_row, selected_index, send, set_state,
 };
 use crate::ui::screen::{OPEN_NEW_RUN_DIALOG, SectionProps};
 use lightcone_base::format::{capitalised, identifier_to_words};
 use lightcone_model::features::actions::situation_requests;
-use lightcone_model::page::command::{Command, disabled_reason};
+use lightcone_model::page::command::{Command, MenuTarget, disabled_reason};
 use lightcone_model::session::requests::{
     RequestOption, Subjects, args_json, argument_suggestions, argument_value, options_by_node,
     request_json, situation_for,
@@ -115,6 +115,12 @@ fn RequestPicker(ControlProps { model, on_command }: &ControlProps) -> Html {
         options_by_node(&s, chosen.as_deref())
     });
 
+    let open_at_once = on_command.reform(|e: MouseEvent| {
+        let position = menu_position(&e);
+        close_dropdown(&e);
+        Command::open_menu(MenuTarget::AtOnce, position)
+    });
+
     html! {
         <Dropdown class="request-picker" text="Choose a request">
             if let Some(subjects) = &*subjects {
@@ -122,6 +128,9 @@ fn RequestPicker(ControlProps { model, on_command }: &ControlProps) -> Html {
             }
             for (node, requests) in options.iter() {
                 { for requests.iter().map(|option| request_item(&s, *node, option, on_command)) }
+            }
+            if options.len() > 1 {
+                <button onclick={open_at_once}>{ "Several at once…" }</button>
             }
             for (name, command) in situation_requests(&s) {
                 { menu_item(name, "", command, on_command) }
@@ -227,7 +236,7 @@ fn RequestForm(props: &ControlProps) -> Html {
 }
 
 /// The argument fields and the resulting request.
-fn argument_fields_and_json(
+pub(super) fn argument_fields_and_json(
     operation: &'static Operation,
     scenario: &Scenario,
     target: usize,

@@ -5,6 +5,7 @@ use super::view_menu::{clock_menu, view_menu};
 use crate::platform;
 use crate::ui::controls::{Dropdown, menu_item, send};
 use crate::ui::diagram::SearchField;
+use crate::ui::steps::{edit_action_button, edit_target};
 use lightcone_base::format::identifier_to_words;
 use lightcone_model::Model;
 use lightcone_model::features::branches::BranchCommand;
@@ -45,6 +46,8 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
     let has_clocks =
         s.lab().spec().clocks != ClockLabels::None || s.lab().spec().own_clock.is_some();
     let has_clock_menu = has_clocks && !platform::is_narrow_screen();
+    // A phone has that button in the card of the current step.
+    let can_edit = props.mode == PageMode::Normal && !platform::is_narrow_screen();
     let title = s.shown_title();
 
     let heading = html! {
@@ -65,6 +68,9 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
                     >
                         { "Undo" }
                     </button>
+                }
+                if let Some(target) = edit_target(&s).filter(|_| can_edit) {
+                    { edit_action_button(&s, target, on_command) }
                 }
             }
         </>

@@ -87,7 +87,9 @@ pub(crate) fn NewRunDialog(props: &ControlProps) -> Html {
             if let Some(counts) = counts {
                 { count_row(counts, chosen, &count) }
             }
-            <p class="says">
+            <p
+                class="says"
+            >
                 { "You click the requests and faults, or write them in order. The textbook’s \
                    protocol fills in the rest." }
             </p>
