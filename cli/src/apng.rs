@@ -3,9 +3,9 @@
 use crate::picture::{WRITE_ERROR, load_fonts, render_svg};
 use crate::terminal::Failure;
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::svg;
-use lightcone_diagram::svg::END_PAUSE_SECONDS;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg;
+use lightcone_diagram::write::svg::END_PAUSE_SECONDS;
 use resvg::tiny_skia::Pixmap;
 
 /// Frames per second.

@@ -3,8 +3,8 @@
 use crate::terminal::{Context, Failure, bail, did_you_mean, input_error, shell_quote, warn};
 use lightcone_base::decode::{BYTES_MAX, Decoder, check_size};
 use lightcone_base::json::strip_comments;
-use lightcone_diagram::svg::extract_scenario;
 use lightcone_diagram::unmatched_labels;
+use lightcone_diagram::write::svg::extract_scenario;
 use lightcone_export::picture::source::decode_source;
 use lightcone_file_kind::{FileKind, is_script_file, may_be_script};
 use lightcone_labs::BUILT_IN;

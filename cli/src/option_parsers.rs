@@ -5,7 +5,7 @@ use clap::builder::{PossibleValue, TypedValueParser};
 use clap::error::ErrorKind;
 use clap::{Arg, Command, Error};
 use lightcone_base::json::JsonValue;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_spec::{ClockLabels, TIME_US_MAX};
 use std::ffi::OsStr;
 use std::time::Duration;

@@ -3,7 +3,7 @@
 //! usvg shapes a whole text by the rules of its first script, and cannot mix fonts that have
 //! different ligatures. A `tspan` with a coordinate is shaped on its own.
 
-use lightcone_diagram::svg::escape;
+use lightcone_diagram::write::svg::escape;
 use resvg::usvg::roxmltree::{Document, Node};
 use unicode_bidi::{BidiClass, bidi_class};
 use unicode_script::{Script, UnicodeScript};

@@ -3,8 +3,9 @@
 //! It prints ratios within one run, which depend little on the machine.
 #![allow(clippy::disallowed_types, reason = "a benchmark measures wall time")]
 
-use lightcone_diagram::theme::Theme;
-use lightcone_diagram::{lay_out_log, svg};
+use lightcone_diagram::lay_out_log;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg;
 use lightcone_log_import::{LogParser, read_log};
 use std::hint::black_box;
 use std::time::Instant;

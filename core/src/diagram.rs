@@ -14,11 +14,11 @@ pub mod scene {
 /// Writes a scene as SVG.
 pub mod svg {
     #[doc(inline)]
-    pub use lightcone_diagram::svg::{extract_scenario, write, write_plain};
+    pub use lightcone_diagram::write::svg::{extract_scenario, write, write_plain};
 }
 
 /// The colours of a picture.
 pub mod theme {
     #[doc(inline)]
-    pub use lightcone_diagram::theme::{ColourRole, Theme};
+    pub use lightcone_diagram::scene::theme::{ColourRole, Theme};
 }

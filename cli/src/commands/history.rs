@@ -12,8 +12,9 @@ use lightcone_consistency::{
     SearchLimits, Verdict, format_report, format_summary, format_verdict, parse_history,
     parse_with_best_model,
 };
-use lightcone_diagram::theme::Theme;
-use lightcone_diagram::{HistoryFigure, svg};
+use lightcone_diagram::HistoryFigure;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg;
 use lightcone_engine::run;
 use lightcone_export::history::ClientHistory;
 use lightcone_file_kind::FileKind;

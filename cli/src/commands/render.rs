@@ -10,11 +10,12 @@ use crate::{apng, picture};
 use clap::builder::TypedValueParser;
 use lightcone_base::format::pluralize;
 use lightcone_base::json::millis_text;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg;
 use lightcone_diagram::{
     Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
     FigureRequest, FigureSize, OmittedTexts, Orientation, RecordFilter, ResolvedSteps, RunFigure,
-    fit_story_figure, is_dense, svg,
+    fit_story_figure, is_dense,
 };
 use lightcone_engine::story::Story;
 use lightcone_engine::{Run, run};

@@ -5,7 +5,7 @@ use crate::output::{check_outputs, is_stdout, write_file};
 use crate::picture::PDF_FONTS;
 use crate::terminal::{Context, Failure, bail, file_error, input_error};
 use lightcone_base::json::strip_comments;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_exercises::sheet::{
     ClassSheets, Roster, RosterColumns, SheetSpec, decode_class_list,
 };

@@ -5,9 +5,10 @@ use super::{TestsFile, failing_run};
 use crate::child::{Child, Limits, Parent, Stop};
 use crate::terminal::{Context, Failure};
 use lightcone_base::format::capitalised;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg;
 use lightcone_diagram::{
-    Axis, DiagramIndex, DiagramView, FigureRequest, FigureSize, fit_figure, lay_out, svg,
+    Axis, DiagramIndex, DiagramView, FigureRequest, FigureSize, fit_figure, lay_out,
 };
 use lightcone_grading::{InputError, TestReport, TestResult, TestRunner, TestStatus};
 use serde::{Deserialize, Serialize};

@@ -4,8 +4,8 @@ mod checkers;
 
 use crate::common::{lightcone, lightcone_command, stderr, stdout, temp_file, temp_path};
 use lightcone_core::labs::{LABS, parse};
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_diagram::scene::{Scene, Shape};
-use lightcone_diagram::theme::Theme;
 use lightcone_diagram::{Axis, DiagramIndex, FigurePreset, default_view, figure_view, lay_out};
 use lightcone_export::ExportFormat;
 use lightcone_export::picture::pdf;
@@ -344,7 +344,7 @@ fn a_pdf_keeps_the_colours_of_emoji() {
     };
     scene
         .items
-        .push(lightcone_diagram::layout::Font::PLAIN.item((6.0, 15.0), "❌".into()));
+        .push(lightcone_diagram::layout::painter::Font::PLAIN.item((6.0, 15.0), "❌".into()));
     let has_colours = |rasterise: pdf::Rasterise| {
         let file = pdf::write(
             &scene,

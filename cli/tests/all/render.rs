@@ -42,7 +42,8 @@ fn an_svg_contains_real_text_and_its_scenario() {
     ] {
         assert!(svg.contains(text), "{text} is missing");
     }
-    let scenario = lightcone_diagram::svg::extract_scenario(&svg).expect("the scenario is inside");
+    let scenario =
+        lightcone_diagram::write::svg::extract_scenario(&svg).expect("the scenario is inside");
     std::fs::write(temp_path("again.json"), scenario).expect("the temporary folder is writable");
     let again = lightcone(&[
         "run",
@@ -278,7 +279,7 @@ fn play_animates_svg_and_png() {
         svg.contains("<animate attributeName=\"cx\"")
             && svg.contains("dur=\"8s\" repeatCount=\"indefinite\"")
     );
-    assert!(lightcone_diagram::svg::extract_scenario(&svg).is_some());
+    assert!(lightcone_diagram::write::svg::extract_scenario(&svg).is_some());
     let png = render("film.png", &["--play", "2", "--width", "500"]);
     // Each chunk has a length, a type, data and a checksum.
     let mut at = 8;

@@ -2,7 +2,7 @@
 
 use crate::common::{lightcone, lightcone_with_stdin, stderr, stdout, stdout_json, temp_file};
 use lightcone_core::{labs, script};
-use lightcone_diagram::svg::extract_scenario;
+use lightcone_diagram::write::svg::extract_scenario;
 use lightcone_engine::explore::scenario_variant;
 
 /// Ends while P3's messages are held.

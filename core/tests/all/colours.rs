@@ -4,7 +4,7 @@
 use lightcone_core::engine::run;
 use lightcone_core::labs::{self, LABS};
 use lightcone_diagram::scene::Shape;
-use lightcone_diagram::theme::{ColourRole, PROCESS_COLOURS, Theme};
+use lightcone_diagram::scene::theme::{ColourRole, PROCESS_COLOURS, Theme};
 use lightcone_diagram::{DiagramIndex, DiagramView, lay_out};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

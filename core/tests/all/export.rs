@@ -7,7 +7,7 @@ use lightcone_base::clock::Relation;
 use lightcone_core::engine::Run;
 use lightcone_core::trace::{RecordId, RecordKind};
 use lightcone_diagram::scene::Shape;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_diagram::{
     DiagramIndex, DiagramView, FigurePreset, RecordFilter, default_view, figure_view, lay_out,
 };
@@ -359,7 +359,7 @@ fn special_characters_survive_every_export_format() {
     let title = run.scenario().title.clone();
     scene
         .items
-        .push(lightcone_diagram::layout::Font::PLAIN.item((6.0, 15.0), title));
+        .push(lightcone_diagram::layout::painter::Font::PLAIN.item((6.0, 15.0), title));
     let tex = tex::write(&scene, Theme::Light, typed);
     assert!(
         tex.contains(r"\lcunknown{4E2D}") && tex.contains(r"\ensuremath{\parallel}"),

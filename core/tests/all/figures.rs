@@ -16,11 +16,11 @@ use crate::common::{run_builtin_with_index, run_with_index, sampled_cases, scale
 use lightcone_base::clock::Relation;
 use lightcone_core::labs::LABS;
 use lightcone_core::trace::{RecordId, RecordKind};
+use lightcone_diagram::scene::font;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_diagram::scene::{Scene, SceneItem, Shape, TextAnchor};
-use lightcone_diagram::theme::Theme;
-use lightcone_diagram::{
-    Axis, DiagramIndex, FigurePreset, RecordFilter, figure_view, font, lay_out, svg,
-};
+use lightcone_diagram::write::svg;
+use lightcone_diagram::{Axis, DiagramIndex, FigurePreset, RecordFilter, figure_view, lay_out};
 use lightcone_trace::causality::{is_event, relation};
 
 /// Minimum percentage of labelled messages in a figure.

@@ -4,8 +4,8 @@ use lightcone_core::engine::{Run, run};
 use lightcone_core::labs;
 use lightcone_core::trace::NodeId;
 use lightcone_core::trace::hints::Hue;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Scene, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_diagram::{CutLine, DiagramIndex, DiagramView, Orientation, lane_order, lay_out};
 
 const PARTITION_SCENARIO: &str = r#"{"format":"lightcone/1","lab":"vector-clocks","network":{"delay_ms":10},"until_ms":100,

@@ -9,9 +9,10 @@ use lightcone_core::engine::Run;
 use lightcone_core::engine::explore::{random_scenario, run_and_settle};
 use lightcone_core::labs::LABS;
 use lightcone_core::spec::{BuiltinScenario, ClockLabels, Setup};
+use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{EventHitbox, Scene, Shape, ShapeOwner};
-use lightcone_diagram::theme::{ColourRole, Theme};
-use lightcone_diagram::{Axis, DiagramIndex, DiagramView, Orientation, is_dense, lay_out, svg};
+use lightcone_diagram::write::svg;
+use lightcone_diagram::{Axis, DiagramIndex, DiagramView, Orientation, is_dense, lay_out};
 
 /// Allowed rounding error, in pixels.
 const ROUNDING: f32 = 0.02;

@@ -1,6 +1,6 @@
 //! Finds text that cannot be read in a scene. The tests of the page's model use this file too.
 
-use lightcone_diagram::font;
+use lightcone_diagram::scene::font;
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
 
 /// Overlap allowed for rounding, in pixels.

@@ -9,12 +9,13 @@ use lightcone_core::labs::LABS;
 use lightcone_core::protocol::episodes::Prominence;
 use lightcone_core::spec::Setup;
 use lightcone_core::trace::{ActionTime, PlannedAction, RecordId, RecordKind};
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_diagram::scene::{Scene, Shape, ShapeOwner};
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::write::svg;
 use lightcone_diagram::{
     Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
     FigureRequest, FigureSize, ResolvedSteps, RunFigure, fit_figure, fit_story_figure, lay_out,
-    round_trip_of, svg,
+    round_trip_of,
 };
 use lightcone_engine::event_ref::find_step_event;
 use lightcone_engine::story::Story;

@@ -7,9 +7,10 @@ use lightcone_analysis::violation_summary::summary_steps;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::Action;
+use lightcone_diagram::index::tooltips;
 use lightcone_diagram::{
     Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
-    FigureSize, ResolvedSteps, fit_story_figure, lay_out, tooltips,
+    FigureSize, ResolvedSteps, fit_story_figure, lay_out,
 };
 use lightcone_engine::story::Story;
 use lightcone_export::{csv, mermaid, plantuml, shiviz};

@@ -2,7 +2,7 @@
 
 use lightcone_core::engine::{Run, run};
 use lightcone_core::labs::parse;
-use lightcone_diagram::tooltips::describe_event;
+use lightcone_diagram::index::tooltips::describe_event;
 
 /// Plays requests, given as "node op args", 300 ms apart on a network that loses some messages.
 fn run_requests(lab: &str, requests: &[&str]) -> Run {

@@ -58,7 +58,7 @@ use crate::features::{
 use crate::persistence::work::{EarlierVersion, WorkStore};
 use command::{Command, MenuRequest, RunDialog};
 use frame_throttle::FrameThrottle;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_guides::glossary::Glossary;
 use lightcone_scenario::Labs;
 use panel_layout::PanelLayout;

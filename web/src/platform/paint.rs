@@ -1,8 +1,8 @@
 //! Paints a scene on a canvas. Styles are set only when they change: that is most of the cost.
 
+use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
-use lightcone_diagram::svg::format_number;
-use lightcone_diagram::theme::{ColourRole, Theme};
+use lightcone_diagram::write::svg::format_number;
 use lightcone_diagram::{Repaint, Scroll};
 use web_sys::CanvasRenderingContext2d;
 

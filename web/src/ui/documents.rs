@@ -9,8 +9,8 @@ pub(crate) use report::ReportDialog;
 pub(crate) use sheet::SheetDialog;
 
 use crate::ui::controls::{TextField, manual_link, select_option, selected_index, use_modal};
-use lightcone_diagram::svg::{with_unique_ids, write_plain};
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg::{with_unique_ids, write_plain};
 use lightcone_export::picture;
 use lightcone_model::features::documents::ExerciseId;
 use lightcone_model::page::Page;

@@ -7,7 +7,7 @@ use crate::ui::controls::{Dropdown, send};
 use crate::ui::screen::{
     OPEN_GALLERY, OPEN_NEW_RUN_DIALOG, logo, open_file_button, page_menu_items,
 };
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_labs::LABS;
 use lightcone_labs::program::examples;
 use lightcone_model::features::guide::{GuideResults, GuideSource, TOUR};

@@ -11,7 +11,7 @@ use crate::ui::controls::{send, svg_line};
 use elements::{Shapes, render_buttons, render_card, render_link, render_message, render_plain};
 use gestures::{Gestures, Input};
 use lightcone_diagram::scene::Point;
-use lightcone_diagram::svg::format_number;
+use lightcone_diagram::write::svg::format_number;
 use lightcone_figures::ViewSource;
 use lightcone_figures::system::{
     DrawnCard, DrawnMessage, FlightKey, PaintOptions, Painter, Picture, RecentCards, System,

@@ -9,7 +9,7 @@ use crate::testing::worker::Outcome;
 use crate::testing::{
     Verdict, failing_run, format_score, format_total, paragraphs, replay_link, safe_file_stem,
 };
-use lightcone_diagram::svg::{escape, with_unique_ids};
+use lightcone_diagram::write::svg::{escape, with_unique_ids};
 use lightcone_grading::TestResult;
 use lightcone_guides::link_packing::run_link::percent_encode;
 use std::collections::BTreeSet;

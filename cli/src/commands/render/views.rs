@@ -6,7 +6,7 @@ use crate::output::{check_outputs, is_stdout, write_file};
 use crate::picture::{self, PDF_FONTS};
 use crate::terminal::{Context, Failure, bail, input_error};
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::svg::write_plain;
+use lightcone_diagram::write::svg::write_plain;
 use lightcone_diagram::{DetailLevel, DiagramIndex, FigurePreset, Orientation};
 use lightcone_engine::run;
 use lightcone_engine::story::Story;

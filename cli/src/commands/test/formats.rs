@@ -3,7 +3,7 @@
 
 use crate::testing::{Verdict, failing_run, format_total, paragraphs, replay_link};
 use lightcone_base::json::{JsonObject, quote};
-use lightcone_diagram::svg::escape;
+use lightcone_diagram::write::svg::escape;
 use lightcone_grading::{TestReport, TestResult, TestStatus, format_points};
 
 fn link(test: &TestResult, site: Option<&str>) -> Option<String> {

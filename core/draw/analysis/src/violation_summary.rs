@@ -7,7 +7,7 @@
 mod program;
 
 use lightcone_base::format::format_ms;
-use lightcone_diagram::tooltips::describe_event_plainly;
+use lightcone_diagram::index::tooltips::describe_event_plainly;
 use lightcone_engine::story::{Story, handler_of};
 use lightcone_engine::{Run, ViolationReport};
 use lightcone_spec::RuleKind;

@@ -1,17 +1,28 @@
 //! Fast lookups for the diagram: arrows and holds by time, logical steps, status changes.
 
+pub(crate) mod axis;
+pub(crate) mod bands;
+pub(crate) mod causes;
 mod compressed_axis;
 mod delays;
+pub(crate) mod filter;
+pub(crate) mod folding;
 mod foreground;
 mod hints;
+pub(crate) mod message_kinds;
+pub(crate) mod names;
 mod phases;
 mod plumbing;
 mod retransmissions;
 mod retries;
 mod routine;
+pub mod search;
+pub(crate) mod time_range;
+pub mod tooltips;
 mod tracks;
 
-use super::{LINK_LAYER, RecordFilter};
+use crate::index::filter::RecordFilter;
+use crate::index::message_kinds::LINK_LAYER;
 use compressed_axis::CompressedAxis;
 pub use compressed_axis::IdleGap;
 pub(crate) use hints::{BandStart, HintTable, RecordHints};

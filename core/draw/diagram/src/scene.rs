@@ -1,13 +1,17 @@
 //! A picture as a list of shapes, independent of theme and output format.
 
 mod clipping;
+pub mod font;
 pub(crate) mod footer;
+pub mod geometry;
+pub mod marks;
+pub mod theme;
 
-pub use super::geometry::{Point, Rect};
+pub use crate::scene::geometry::{Point, Rect};
 
 use self::footer::{DiagramNote, LegendSymbol};
-use super::geometry::{Orientation, centre, distance_to_segment};
-use super::theme::ColourRole;
+use crate::scene::geometry::{Orientation, centre, distance_to_segment};
+use crate::scene::theme::ColourRole;
 use lightcone_trace::{MessageId, NodeId, RecordId};
 use serde::{Deserialize, Serialize};
 
@@ -276,7 +280,7 @@ impl Scene {
     }
 
     /// Swaps x and y everywhere, so that time runs downwards.
-    pub(super) fn transpose(&mut self) {
+    pub(crate) fn transpose(&mut self) {
         for item in &mut self.items {
             item.shape.transpose();
         }

@@ -17,7 +17,7 @@ pub mod typst;
 
 pub use caption::caption_words;
 pub use legibility::{missing_characters_warning, text_warning};
-pub use lightcone_diagram::legend::{LegendSymbol, wrap_text};
+pub use lightcone_diagram::layout::legend::{LegendSymbol, wrap_text};
 pub(crate) use tex_escape::alphabet_macros;
 pub use tex_escape::tex_escape;
 

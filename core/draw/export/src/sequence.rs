@@ -8,7 +8,7 @@
 mod summary;
 
 use lightcone_base::json::millis_text;
-use lightcone_diagram::legend::wrap_text;
+use lightcone_diagram::layout::legend::wrap_text;
 use lightcone_diagram::{KeyEvent, record_note};
 use lightcone_engine::Run;
 use lightcone_trace::{LAYER_LINK, MessageId, NodeId, Record, RecordId, RecordKind, drop_reason};

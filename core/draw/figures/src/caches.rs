@@ -3,8 +3,8 @@
 use crate::drawing::{Drawing, Hotspot, HotspotAction, join_parts, largest, state_hue};
 use crate::table::{Table, draw_chips};
 use lightcone_base::format::shorten;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::frame::{CachePanelData, CacheWay, Chip, ChipRow, ChipStyle, MemoryLine};
 use lightcone_trace::hints::Hue;
 

@@ -3,8 +3,8 @@
 use crate::drawing::{Drawing, Font, join_parts, largest};
 use lightcone_analysis::time_series::{BUCKETS, Chart, ChartLine, charts};
 use lightcone_base::format::{capitalised, format_amount, format_ms, with_thousands};
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_engine::Run;
 use lightcone_spec::Aggregation;
 use lightcone_trace::hints::Hue;

@@ -4,7 +4,7 @@ use crate::view::ViewSource;
 use crate::view_id::ViewId;
 use lightcone_base::clock::{self, Relation};
 use lightcone_diagram::display_event_name;
-use lightcone_diagram::tooltips::{comparison_names, describe_event, explain_comparison};
+use lightcone_diagram::index::tooltips::{comparison_names, describe_event, explain_comparison};
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use lightcone_trace::causality::{previous_event, relation};

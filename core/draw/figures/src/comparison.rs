@@ -1,8 +1,8 @@
 //! The figures of two runs as one figure, each below its run's name.
 
 use crate::drawing::{Drawing, Font};
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Rect, Scene};
-use lightcone_diagram::theme::ColourRole;
 
 const MARGIN: f32 = 6.0;
 const NAME_FONT: Font = Font::NAME.sized(16.0);

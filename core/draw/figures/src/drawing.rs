@@ -1,10 +1,10 @@
 //! Shapes with their links and their text alternative, and the parts that all views are drawn from.
 
 use crate::geometry::{distance, lerp};
-pub(crate) use lightcone_diagram::layout::Font;
-use lightcone_diagram::marks::{arrowhead, outline_points, point_before_end, rounded_rect};
+pub(crate) use lightcone_diagram::layout::painter::Font;
+use lightcone_diagram::scene::marks::{arrowhead, outline_points, point_before_end, rounded_rect};
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor, zoom_shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::explanation::Question;
 use lightcone_trace::hints::Hue;
 

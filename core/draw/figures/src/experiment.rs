@@ -5,8 +5,8 @@ use crate::drawing::{Drawing, Font, Hotspot, HotspotAction, largest};
 use crate::figure::{MARGIN, TITLE_FONT, WIDTH_DEFAULT, frame};
 use lightcone_base::format::{format_amount, shorten};
 use lightcone_diagram::FigurePreset;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Scene, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_script::experiment::{ChartKind, Distribution, Factor, Results};
 use std::collections::BTreeSet;
 

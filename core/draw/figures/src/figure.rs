@@ -9,7 +9,7 @@ use crate::view_id::ViewId;
 use lightcone_base::format::pluralize;
 use lightcone_diagram::FigurePreset;
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_engine::story::Story;
 use std::cell::LazyCell;
 

@@ -1,7 +1,8 @@
 //! Nodes, the lines between them, and places for their labels. Lengths are in pixels.
 
-pub use lightcone_diagram::geometry::{direction, distance, distance_to_segment, lerp};
-use lightcone_diagram::layout::{self, FORBIDDEN};
+use lightcone_diagram::layout::painter;
+use lightcone_diagram::layout::painter::FORBIDDEN;
+pub use lightcone_diagram::scene::geometry::{direction, distance, distance_to_segment, lerp};
 use lightcone_diagram::scene::{Point, Rect};
 
 /// Sample points per quarter of the ring.
@@ -133,11 +134,11 @@ pub(crate) fn message_path(a: &NodeBox, b: &NodeBox) -> (Point, Point) {
 }
 
 /// Places labels so that they cover no process or other label.
-pub(crate) struct LabelPlacer(layout::LabelPlacer);
+pub(crate) struct LabelPlacer(painter::LabelPlacer);
 
 impl LabelPlacer {
     pub(crate) fn new(boxes: &[NodeBox], (w, h): Point) -> LabelPlacer {
-        let mut placer = layout::LabelPlacer::new(Rect {
+        let mut placer = painter::LabelPlacer::new(Rect {
             x: 0.0,
             y: 0.0,
             w,

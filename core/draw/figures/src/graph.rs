@@ -7,9 +7,9 @@ use crate::geometry::{
     LabelPlacer, NodeBox, beside_line, direction, lerp, message_path, points_on_ellipse,
 };
 use lightcone_base::sort::sort_by_key;
-use lightcone_diagram::geometry::distance;
 use lightcone_diagram::scene::Point;
-use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::scene::geometry::distance;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_trace::frame::{GraphEdge, GraphNode, Highlight, StateMachine};
 use lightcone_trace::hints::Hue;
 

@@ -5,8 +5,8 @@
 
 use crate::drawing::{Drawing, Font, join_parts, largest, state_hue};
 use lightcone_base::format::capitalised;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::frame::{CellStyle, MatrixCell, MatrixRow, PinStyle};
 use lightcone_trace::hints::Hue;
 

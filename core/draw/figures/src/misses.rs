@@ -1,8 +1,8 @@
 //! The misses along a memory trace, as bars that are stacked by cause.
 
 use crate::drawing::{Drawing, largest};
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Rect, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::hints::Hue;
 
 /// The colours of cold misses, replacements, true sharing and false sharing.

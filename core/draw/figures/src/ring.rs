@@ -7,8 +7,8 @@ use crate::geometry::{
     LabelPlacer, NodeBox, beside_line, distance, distance_to_segment, lerp, message_path,
 };
 use lightcone_base::sort::sort_by_key;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::frame::{Highlight, RingDetails, RingKey, RingMember, RingMove, RingPosition};
 use lightcone_trace::hints::Hue;
 use std::collections::BTreeMap;

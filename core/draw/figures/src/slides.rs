@@ -12,8 +12,8 @@ use crate::steps::{check_step_count, draw_sentence, start_of, steps_of, views_at
 use crate::view::{View, ViewSource};
 use crate::view_id::ViewId;
 use diagram::DiagramSeries;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Scene};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_diagram::{DetailLevel, FigurePreset};
 use lightcone_engine::story::{Story, builder_for_clocks};
 use lightcone_trace::RecordId;

@@ -5,7 +5,7 @@ use crate::drawing::{Drawing, Font, LINE_HEIGHT};
 use crate::view::{View, ViewSource};
 use crate::view_id::ViewId;
 use lightcone_diagram::scene::Shape;
-use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::{KeyEvent, ResolvedSteps};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;

@@ -1,8 +1,8 @@
 //! Tables of text and chips. The page shows them as HTML instead, except inside a drawing.
 
 use crate::drawing::{Drawing, Font, largest};
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::frame::{Cell, Chip, ChipRow, ChipStyle, Highlight, Panel};
 use lightcone_trace::hints::Hue;
 use std::cell::LazyCell;

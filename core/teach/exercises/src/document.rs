@@ -5,9 +5,9 @@ mod table;
 pub(crate) mod zip;
 
 use lightcone_base::format::shorten;
-use lightcone_diagram::layout::Font;
+use lightcone_diagram::layout::painter::Font;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, zoom_shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_export::picture::{Page, wrap_text};
 
 /// A4 in pixels at 96 dpi.

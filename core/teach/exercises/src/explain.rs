@@ -325,7 +325,7 @@ pub(super) fn explain_role(run: &Run, event: RecordId) -> Option<String> {
         .take_while(|change| change.record < end);
     let change = changes.filter(|change| change.node == node).last()?;
     let process = &run.names()[usize::from(node)];
-    let role = lightcone_diagram::tooltips::band_label(run, change.band?);
+    let role = lightcone_diagram::index::tooltips::band_label(run, change.band?);
 
     let Some(cause) = triggering_input(run, node, change.record) else {
         return Some(format!(

@@ -11,7 +11,7 @@ mod route;
 use super::{Edition, Exercise, Question};
 use crate::document::{Document, MARGIN, PageFormat, SMALL_SIZE, TEXT, TEXT_SIZE};
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_spec::ExerciseKind;
 use question_rows::QuestionGrid;
 

@@ -10,7 +10,7 @@ use crate::migrations::start_for;
 use crate::{LocatedCommand, RECORDS_MAX};
 use lightcone_base::clock::Relation;
 use lightcone_base::format::{pluralize, with_thousands};
-use lightcone_diagram::tooltips::explain_comparison;
+use lightcone_diagram::index::tooltips::explain_comparison;
 use lightcone_engine::{Run, explore};
 use lightcone_scenario::Scenario;
 use lightcone_trace::{Action, RecordId, causality};

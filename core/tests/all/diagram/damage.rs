@@ -1,8 +1,8 @@
 //! A canvas is painted again only where the next scene differs.
 
 use lightcone_diagram::Repaint;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{EventHitbox, Rect, Scene, SceneItem, Shape};
-use lightcone_diagram::theme::ColourRole;
 
 fn discs(xs: &[f32]) -> Scene {
     let disc = |x: &f32| SceneItem {

@@ -1,9 +1,9 @@
 //! Counting the defects of small scenes.
 
 use lightcone_diagram::Defects;
-use lightcone_diagram::layout::{ArrowEnd, ArrowLine, Emphasis, Font, MarkSpot, Painter};
+use lightcone_diagram::layout::painter::{ArrowEnd, ArrowLine, Emphasis, Font, MarkSpot, Painter};
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, ShapeOwner};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::hints::Stroke;
 use lightcone_trace::{RecordId, RecordKind};
 

@@ -1,6 +1,6 @@
 //! The widths of characters and texts.
 
-use lightcone_diagram::font::{OTHER, UNITS_PER_EM, advance, text_width};
+use lightcone_diagram::scene::font::{OTHER, UNITS_PER_EM, advance, text_width};
 
 #[test]
 fn the_other_characters_ascend() {

@@ -5,11 +5,12 @@ use lightcone_base::random::Rng;
 use lightcone_consistency::{
     Consistency, Model, SearchLimits, Verdict, check_history, operation_label, parse_history,
 };
-use lightcone_diagram::layout::Font;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::layout::painter::Font;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg;
 use lightcone_diagram::{
     FigurePreset, HISTORY_ROW_PX, HistoryFigure, HistoryGeometry, HistoryViewport, bars_and_points,
-    lay_out_history, svg,
+    lay_out_history,
 };
 use std::collections::BTreeSet;
 

@@ -1,8 +1,8 @@
 //! The pieces of the layout: footprints, labels, names, marks and clocks.
 
-use lightcone_diagram::layout::footprint::{Footprint, FootprintIndex};
-use lightcone_diagram::layout::{Font, LabelPlacer, shorten_names};
-use lightcone_diagram::marks::{arrowhead, mark_shapes};
+use lightcone_diagram::layout::painter::footprint::{Footprint, FootprintIndex};
+use lightcone_diagram::layout::painter::{Font, LabelPlacer, shorten_names};
+use lightcone_diagram::scene::marks::{arrowhead, mark_shapes};
 use lightcone_diagram::scene::{Rect, Shape};
 use lightcone_diagram::{Orientation, mark_changes};
 use lightcone_trace::RecordKind;

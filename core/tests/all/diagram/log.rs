@@ -1,10 +1,11 @@
 //! The diagram of an imported log.
 
 use lightcone_base::random::Rng;
-use lightcone_diagram::font::text_width;
+use lightcone_diagram::scene::font::text_width;
+use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Rect, Scene, SceneItem, Shape};
-use lightcone_diagram::theme::{ColourRole, Theme};
-use lightcone_diagram::{FigurePreset, LogFigure, LogGeometry, lay_out_log, svg};
+use lightcone_diagram::write::svg;
+use lightcone_diagram::{FigurePreset, LogFigure, LogGeometry, lay_out_log};
 use lightcone_execution::Execution;
 use lightcone_log_import::{LogParser, read_log};
 

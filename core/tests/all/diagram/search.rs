@@ -2,7 +2,7 @@
 
 use crate::common::run_with_index;
 use lightcone_diagram::DiagramIndex;
-use lightcone_diagram::search::{Query, Search};
+use lightcone_diagram::index::search::{Query, Search};
 use lightcone_engine::Run;
 use lightcone_trace::{NodeId, RecordKind};
 

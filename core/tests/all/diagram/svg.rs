@@ -1,8 +1,8 @@
 //! A run's diagram as SVG.
 
 use crate::common::run_with_index;
-use lightcone_diagram::svg::{extract_scenario, write};
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg::{extract_scenario, write};
 use lightcone_diagram::{DiagramView, lay_out};
 
 #[test]

@@ -2,7 +2,7 @@
 
 use crate::common::parse_scenario;
 use lightcone_base::clock::Relation;
-use lightcone_diagram::tooltips::explain_comparison;
+use lightcone_diagram::index::tooltips::explain_comparison;
 use lightcone_engine::Run;
 use lightcone_labs::LABS;
 use lightcone_trace::causality::relation;

@@ -3,8 +3,8 @@
 use super::{all_kinds, exercise_params, verify_answers};
 use crate::common::scaled_cases;
 use lightcone_core::labs;
-use lightcone_diagram::svg::write_plain;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg::write_plain;
 use lightcone_exercises::{Edition, Exercise, ExerciseParams, Level, Message};
 use lightcone_spec::ExerciseKind;
 

@@ -7,7 +7,7 @@ use lightcone_core::labs::{self, LABS};
 use lightcone_core::trace::RecordKind;
 use lightcone_core::trace::explanation::{Explanation, Question, Topic};
 use lightcone_core::trace::frame::{Cell, CellStyle, Chip, ChipStyle, Highlight, Panel};
-use lightcone_diagram::tooltips::describe_message;
+use lightcone_diagram::index::tooltips::describe_message;
 use lightcone_trace::explanation::{ARROWS_MAX, first_sentence};
 use lightcone_trace::frame::Ballot;
 use std::collections::BTreeSet;

@@ -6,9 +6,9 @@ use crate::common::scene_texts;
 use lightcone_core::engine::{Run, run};
 use lightcone_core::script::compile;
 use lightcone_core::trace::hints::Hue;
-use lightcone_diagram::layout::wrap_text;
+use lightcone_diagram::layout::painter::wrap_text;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Scene, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_diagram::{DiagramIndex, FigureRequest, Orientation};
 
 pub(super) const HALF: FigureRequest = FigureRequest {

@@ -3,8 +3,8 @@
 use crate::common::{preset_figure, run_builtin_with_index, scene_texts};
 use lightcone_core::engine::run;
 use lightcone_core::script::compile;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Scene, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_diagram::{DiagramIndex, FigurePreset};
 
 fn figure(lines: &[&str]) -> Scene {

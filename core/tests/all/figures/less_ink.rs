@@ -9,8 +9,8 @@ use lightcone_core::engine::Run;
 use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::RecordKind;
 use lightcone_core::trace::hints::Hue;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Scene, Shape, ShapeOwner};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_diagram::{Axis, DiagramView, fit_figure, lay_out};
 use std::collections::BTreeSet;
 

@@ -5,9 +5,10 @@ use lightcone_core::engine::Run;
 use lightcone_core::labs::{self, LABS};
 use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::{RecordId, RecordKind};
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg;
 use lightcone_diagram::{
-    Axis, Caption, DiagramIndex, FigurePreset, ResolvedSteps, RunFigure, figure_view, lay_out, svg,
+    Axis, Caption, DiagramIndex, FigurePreset, ResolvedSteps, RunFigure, figure_view, lay_out,
 };
 use lightcone_engine::story::Story;
 use lightcone_guides::language::EventRef;

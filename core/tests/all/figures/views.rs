@@ -1,4 +1,4 @@
-use lightcone_diagram::font::text_width;
+use lightcone_diagram::scene::font::text_width;
 use lightcone_diagram::scene::{Point, Rect, SceneItem, Shape, TextAnchor};
 use lightcone_diagram::{DetailLevel, DiagramIndex};
 use lightcone_engine::Run;

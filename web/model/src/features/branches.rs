@@ -10,7 +10,7 @@ use crate::page::{KeyPress, Page};
 use crate::session::{BranchId, CompareTarget, Comparison, Session};
 use difference::mark_difference;
 use lightcone_base::json::InputError;
-use lightcone_diagram::legend::LegendSymbol;
+use lightcone_diagram::layout::legend::LegendSymbol;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{Axis, DiagramView, lay_out};
 use lightcone_split::split_point;

@@ -32,11 +32,12 @@ use crate::persistence::share_link;
 use crate::session::{Session, StoryStep, completed_run, run_at_latest_record};
 use lightcone_base::format::capitalised;
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg;
 use lightcone_diagram::{
     Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
     FigureSize, OmittedTexts, Orientation, Phrase, PhraseLog, RecordFilter, ResolvedSteps,
-    RunFigure, axis_range, figure_view, fit_story_figure, svg, visible_records,
+    RunFigure, axis_range, figure_view, fit_story_figure, visible_records,
 };
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;

@@ -15,7 +15,7 @@ use crate::page::platform::{DecodedFiles, Platform, callback};
 use crate::page::{Message, Page};
 use crate::persistence::work::is_backup;
 use lightcone_consistency::is_history;
-use lightcone_diagram::svg::extract_scenario;
+use lightcone_diagram::write::svg::extract_scenario;
 use lightcone_file_kind::{FileKind, is_scenario, is_script_file};
 use lightcone_guides::looks_like_guide;
 use lightcone_guides::submission::Submission;

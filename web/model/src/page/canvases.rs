@@ -3,9 +3,9 @@
 use super::platform::{CanvasId, Platform};
 use crate::features::diagram::canvas_state::SceneRef;
 use crate::features::imported::ImportedKind;
-use lightcone_diagram::legend::{DiagramNote, LegendSymbol};
+use lightcone_diagram::layout::legend::{DiagramNote, LegendSymbol};
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 

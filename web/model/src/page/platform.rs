@@ -10,7 +10,7 @@ use crate::persistence::storage::StorageHost;
 use crate::session::Session;
 use lightcone_base::decode::DecodedText;
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_figures::slides::{Slide, SlideFormat};
 use lightcone_python_rpc::StopReason;
 use lightcone_scenario::Labs;

@@ -3,7 +3,7 @@
 use super::Page;
 use super::platform::Platform;
 use crate::persistence::storage::StorageArea;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 
 const THEME_STORAGE_KEY: &str = "lightcone.theme";
 

@@ -3,7 +3,7 @@
 use super::Session;
 use lightcone_base::clock;
 use lightcone_base::json::millis_text;
-use lightcone_diagram::tooltips;
+use lightcone_diagram::index::tooltips;
 use lightcone_engine::Run;
 use lightcone_engine::measure::Measurements;
 use lightcone_export::table::TextTable;
@@ -27,7 +27,7 @@ pub fn describe_protocol_clock(s: &Session, run: &Run, id: RecordId) -> Option<S
     if s.view.question.are_clocks_hidden(id) {
         None
     } else {
-        lightcone_diagram::tooltips::format_own_clock(run, id)
+        lightcone_diagram::index::tooltips::format_own_clock(run, id)
     }
 }
 

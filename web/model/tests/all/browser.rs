@@ -2,7 +2,7 @@
 
 use crate::network::Network;
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_export::picture::source::decode_source;
 use lightcone_labs::BUILT_IN;
 use lightcone_model::features::log_viewer::{MatchJob, Utf16Matches};

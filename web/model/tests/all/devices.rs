@@ -3,7 +3,7 @@
 use crate::browser::{Browser, Device};
 use crate::helpers::shown_ms;
 use crate::tab::Tab;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_model::features::program::ProgramCommand;
 use lightcone_model::page::Message;
 use lightcone_model::page::command::Command;

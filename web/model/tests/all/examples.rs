@@ -5,9 +5,10 @@ use crate::tab::Tab;
 use expect_test::expect_file;
 use lightcone_core::labs::LABS;
 use lightcone_core::spec::{BuiltinScenario, LabSpec};
+use lightcone_diagram::Defects;
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::theme::Theme;
-use lightcone_diagram::{Defects, svg};
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg;
 use lightcone_test_support::LAPTOP_DIAGRAM_SIZES;
 
 /// The size of the diagram in a window of 390×844.

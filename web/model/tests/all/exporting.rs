@@ -1,7 +1,7 @@
 //! Exporting and reopening runs, and rejecting invalid files.
 
 use crate::tab::Tab;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_export::ExportFormat;
 use lightcone_export::picture::source::{attach, attach_to_svg};
 use lightcone_model::features::export::{ExportCommand, ExportOptions, ExportRange, QuickExport};

@@ -4,7 +4,7 @@ use crate::browser::{Browser, SITE};
 use crate::tab::Tab;
 use lightcone_core::labs;
 use lightcone_diagram::scene::Shape;
-use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_figures::ViewId;
 use lightcone_model::features::guide::{
     AnswerStatus, GuideCommand, GuidePlayer, StepOutcome, builtin_names,

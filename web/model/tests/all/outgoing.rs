@@ -5,7 +5,7 @@ use crate::guides::player;
 use crate::helpers::assert_contains;
 use crate::reports::editor;
 use crate::tab::Tab;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_export::ExportFormat;
 use lightcone_figures::slides::SlideFormat;
 use lightcone_guides::link_packing::unpack;

@@ -9,7 +9,7 @@ use crate::browser::Browser;
 use crate::helpers::{link_to, saved};
 use crate::tab::Tab;
 use lightcone_core::consistency::{Consistency, Verdict};
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_labs::program::Edition;
 use lightcone_model::features::documents;
 use lightcone_model::features::experiment::ExperimentCommand;

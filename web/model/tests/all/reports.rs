@@ -3,8 +3,8 @@
 use crate::helpers::saved;
 use crate::tab::Tab;
 use lightcone_core::labs::LABS;
-use lightcone_diagram::svg;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg;
 use lightcone_model::features::documents::report::{ReportEdit, ReportEditor};
 use lightcone_model::features::start::WorkCommand;
 use lightcone_model::page::command::Command;

@@ -7,7 +7,7 @@ use crate::tab::Tab;
 use lightcone_core::trace::RecordKind;
 use lightcone_diagram::Orientation;
 use lightcone_diagram::scene::Shape;
-use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_model::features::export::{ExportOptions, exportable_views, lay_out_picture};
 use lightcone_model::page::PanePlace;
 use lightcone_model::page::command::Command;

@@ -2,7 +2,7 @@
 
 use crate::helpers::{pause_at_ms, textbook};
 use crate::tab::Tab;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use serde_json::json;
 use std::fmt::Debug;
 

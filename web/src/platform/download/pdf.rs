@@ -3,8 +3,8 @@
 use super::{download_figure, fetch_files};
 use crate::platform::{offscreen_canvas, paint};
 use js_sys::{Array, Function, Reflect, Uint8Array};
+use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Scene, SceneItem, Shape, TextAnchor};
-use lightcone_diagram::theme::{ColourRole, Theme};
 use lightcone_export::ExportFormat;
 use lightcone_export::picture::Page;
 use lightcone_export::picture::pdf::{FontFiles, write_pages};

@@ -9,7 +9,7 @@ use crate::ui::screen::hide_cut_lines;
 use crate::ui::system::SystemAnimation;
 use gloo_timers::callback::Timeout;
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_labs::BUILT_IN;
 use lightcone_model::features::log_viewer::{MatchJob, Utf16Matches};
 use lightcone_model::features::memory_trace::FileId;

@@ -17,7 +17,7 @@ use crate::ui::panels::{EventTable, MetricsPanel, RulesSection, WhySection, rule
 use crate::ui::screen::{Panes, SectionFrame, SectionProps, TitleBar, ToolPane};
 use crate::ui::steps::{CurrentStep, StepsSection};
 use crate::ui::{documents, guide, presentation, program};
-use lightcone_diagram::legend::LegendSymbol;
+use lightcone_diagram::layout::legend::LegendSymbol;
 use lightcone_model::Model;
 use lightcone_model::features::guide::highlighted_parts;
 use lightcone_model::features::imported::ImportedKind;

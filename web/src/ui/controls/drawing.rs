@@ -2,7 +2,7 @@
 
 use super::{SCALES, use_size};
 use lightcone_diagram::scene::Point;
-use lightcone_diagram::svg::{format_number, write_inline};
+use lightcone_diagram::write::svg::{format_number, write_inline};
 use lightcone_figures::{Drawing, Hotspot};
 use yew::prelude::*;
 

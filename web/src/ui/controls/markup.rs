@@ -1,7 +1,7 @@
 //! Pieces of markup that many components share.
 
 use lightcone_diagram::scene::Point;
-use lightcone_diagram::svg::format_number;
+use lightcone_diagram::write::svg::format_number;
 use yew::prelude::*;
 
 pub(crate) fn labelled_row(name: &str, content: Html) -> Html {

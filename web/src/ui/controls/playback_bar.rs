@@ -4,7 +4,7 @@ use super::scrubber::Scrubber;
 use super::{Dropdown, menu_choice, send};
 use crate::ui::branches::BranchMenu;
 use lightcone_base::format::format_ms;
-use lightcone_diagram::svg::format_number;
+use lightcone_diagram::write::svg::format_number;
 use lightcone_model::Model;
 use lightcone_model::page::command::Command;
 use lightcone_model::session::{LiveCommand, PACES, PlayerCommand, Session, ViewCommand};

@@ -1,7 +1,7 @@
 //! Reports whether the cut is consistent.
 
 use crate::ui::controls::{ControlProps, Dropdown, send};
-use lightcone_diagram::tooltips::describe_message;
+use lightcone_diagram::index::tooltips::describe_message;
 use lightcone_model::session::ViewCommand;
 use yew::prelude::*;
 

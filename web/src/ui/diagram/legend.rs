@@ -3,8 +3,8 @@
 
 use crate::platform;
 use crate::ui::controls::send;
-use lightcone_diagram::legend::LegendSymbol;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::layout::legend::LegendSymbol;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_model::page::Footer;
 use lightcone_model::page::command::Command;
 use lightcone_model::session::ViewCommand;

@@ -6,7 +6,7 @@ use crate::ui::controls::{svg_circle, svg_line, svg_text};
 use lightcone_base::format::format_ms;
 use lightcone_diagram::Orientation;
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::svg::format_number;
+use lightcone_diagram::write::svg::format_number;
 use lightcone_model::page::command::MenuTarget;
 use lightcone_model::session::Session;
 use lightcone_trace::frame::Status;

@@ -3,8 +3,8 @@
 use super::lane_buttons::first_lane_button;
 use crate::ui::controls::{menu_position, send, use_size};
 use crate::ui::steps::{open_menu, remove_on_delete};
-use lightcone_diagram::font::text_width;
 use lightcone_diagram::scene::Point;
+use lightcone_diagram::scene::font::text_width;
 use lightcone_diagram::{LaneHeading, Rows, StepRow};
 use lightcone_model::Model;
 use lightcone_model::page::command::{Command, MenuTarget};

@@ -2,7 +2,7 @@
 
 use super::SceneRef;
 use crate::ui::controls::{client_point, local_point};
-use lightcone_diagram::tooltips::{band_label, describe_event_plainly, format_event_time};
+use lightcone_diagram::index::tooltips::{band_label, describe_event_plainly, format_event_time};
 use lightcone_model::Model;
 use lightcone_model::session::descriptions::describe_protocol_clock;
 use web_sys::HtmlCanvasElement;

@@ -4,7 +4,7 @@ use crate::ui::controls::{
     TextField, checkbox, choice_row, edit_state, is_checked, manual_link, send, use_modal,
 };
 use crate::ui::export::paint_preview;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_exercises::{Edition, Exercise, Level, Question, RELATIONS};
 use lightcone_model::Model;
 use lightcone_model::features::documents::{ExerciseCommand, ExerciseId, build};

@@ -8,8 +8,8 @@ use crate::platform;
 use crate::ui::controls::{checkbox, is_checked, send_once};
 use gloo_timers::callback::Timeout;
 use lightcone_base::format::shorten;
-use lightcone_diagram::theme::Theme;
-use lightcone_diagram::tooltips;
+use lightcone_diagram::index::tooltips;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_engine::Run;
 use lightcone_exercises::report::{
     CausalQuestion, EventNames, ReportFigures, event_name, format_question, question_and_answer,

@@ -10,7 +10,7 @@ use crate::platform;
 use gloo_timers::callback::Timeout;
 use lightcone_base::decode::decode;
 use lightcone_base::json::strip_comments;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_exercises::sheet::{ClassSheets, SheetSpec, decode_class_list};
 use lightcone_model::Model;
 use lightcone_model::features::documents::ExerciseCommand;

@@ -10,7 +10,7 @@ use crate::ui::controls::{
 };
 use lightcone_diagram::FigurePreset;
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_export::ExportFormat;
 use lightcone_figures::slides::SlideFormat;
 use lightcone_figures::{ViewId, ViewName};

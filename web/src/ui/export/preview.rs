@@ -6,7 +6,7 @@ use crate::ui::controls::use_size;
 use lightcone_base::format::{pluralize, with_thousands};
 use lightcone_diagram::Phrase;
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_model::features::export::{
     ExportOptions, is_summarised, records_text, select_records,
 };

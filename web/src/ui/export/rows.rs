@@ -5,7 +5,7 @@ use crate::ui::controls::{choice_row, select_option, select_row, selected_index}
 use lightcone_base::format::with_thousands;
 use lightcone_diagram::FigurePreset;
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_export::{ExportFormat, ExportSource};
 use lightcone_model::features::export::ExportOptions;
 use yew::prelude::*;

@@ -4,7 +4,7 @@ use crate::ui::controls::{
     TextField, checkbox, edit_state, event_value, is_checked, select_option, select_row, send,
 };
 use lightcone_base::json::{JsonObject, JsonValue, millis_text, quote};
-use lightcone_diagram::svg::format_number;
+use lightcone_diagram::write::svg::format_number;
 use lightcone_figures::system::{format_delay, parse_delay};
 use lightcone_model::Model;
 use lightcone_model::features::actions::faults::percent_to_json;

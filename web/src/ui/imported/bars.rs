@@ -6,7 +6,7 @@ use crate::ui::screen::{
 };
 use crate::ui::{history_check, log_viewer};
 use lightcone_base::format::{capitalised, with_thousands};
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_model::features::history_check::HistoryCommand;
 use lightcone_model::features::imported::{FileView, ImportedCommand, ImportedFile};
 use lightcone_model::page::Page;

@@ -10,7 +10,7 @@ use crate::ui::steps::add_step_button;
 use lightcone_base::clock::Relation;
 use lightcone_base::format::format_ms;
 use lightcone_base::json::millis_text;
-use lightcone_diagram::tooltips::{comparison_names, describe_message, explain_comparison};
+use lightcone_diagram::index::tooltips::{comparison_names, describe_message, explain_comparison};
 use lightcone_model::features::inspector::event_facts::{event_facts, general_reason};
 use lightcone_model::page::command::Command;
 use lightcone_model::page::parts::Part;

@@ -4,7 +4,7 @@ use super::thumbnail::Thumbnail;
 use crate::platform;
 use crate::ui::controls::{TextField, manual_link, send, use_modal};
 use crate::ui::start::lab_picture;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_labs::program::examples;
 use lightcone_labs::program::examples::Summary;
 use lightcone_labs::{LABS, program};

@@ -2,7 +2,7 @@
 
 use crate::platform;
 use gloo_timers::callback::Timeout;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_labs::BUILT_IN;
 use lightcone_model::features::program::thumbnail::lay_out_first_scenario;
 use web_sys::HtmlCanvasElement;

@@ -4,7 +4,7 @@ use crate::platform;
 use crate::ui::controls::{
     Dropdown, close_and_send, close_dropdown, menu_choice, menu_item, picked_files, send,
 };
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_labs::program;
 use lightcone_model::Model;
 use lightcone_model::features::branches::BranchCommand;

@@ -5,7 +5,7 @@
 
 use super::shown_run;
 use crate::platform;
-use lightcone_diagram::svg::format_number;
+use lightcone_diagram::write::svg::format_number;
 use lightcone_figures::system::Picture;
 use lightcone_model::session::Session;
 use lightcone_trace::RecordId;

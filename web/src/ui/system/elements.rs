@@ -3,7 +3,7 @@
 use crate::ui::controls::render_shapes;
 use crate::ui::diagram::lane_action_buttons;
 use lightcone_diagram::scene::Rect;
-use lightcone_diagram::svg::format_number;
+use lightcone_diagram::write::svg::format_number;
 use lightcone_figures::Drawing;
 use lightcone_figures::system::{DrawnCard, DrawnLink, DrawnMessage, Picture};
 use lightcone_model::page::command::{Command, MenuTarget};

@@ -2,7 +2,7 @@
 //! variables that they changed.
 
 use super::{CauseSearch, join_explanations, merge_into_one_sentence, story_before};
-use lightcone_diagram::tooltips::describe_event;
+use lightcone_diagram::index::tooltips::describe_event;
 use lightcone_engine::{Run, ViolationReport};
 use lightcone_trace::causality::{related_message, step_input};
 use lightcone_trace::debugger::Handler;

@@ -1,4 +1,4 @@
-//! The compressed axis ([`Axis::Story`](crate::Axis::Story)), which spreads out events and
+//! The compressed axis (`Axis::Story`), which spreads out events and
 //! compresses idle time.
 //!
 //! Its unit is the mean message delay, so a run looks the same on every screen. An idle period
@@ -11,7 +11,7 @@
 //!
 //! A position never depends on later events, so the picture stays still while a run grows.
 
-use super::routine::RoutineClassifier;
+use crate::index::routine::RoutineClassifier;
 use lightcone_engine::Run;
 use lightcone_trace::{Record, RecordId, RecordKind};
 use std::collections::BTreeSet;

@@ -1,6 +1,6 @@
 //! The messages that an action has delayed.
 
-use super::DiagramIndex;
+use crate::index::DiagramIndex;
 use lightcone_engine::Run;
 use lightcone_engine::story::is_drawing;
 use lightcone_trace::{Action, MessageChange, MessageId, MessageSelector, RecordId, RecordKind};

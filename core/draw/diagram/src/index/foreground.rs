@@ -2,9 +2,9 @@
 //! With this list, idle time costs nothing to draw. Background traffic joins it once it causes
 //! something that is drawn.
 
-use super::DiagramIndex;
-use crate::causes::trigger_of;
-use crate::overview::bands::look_alike;
+use crate::index::DiagramIndex;
+use crate::index::bands::look_alike;
+use crate::index::causes::trigger_of;
 use lightcone_engine::story::handler_of;
 use lightcone_trace::{MessageId, RecordId, RecordKind, Trace};
 

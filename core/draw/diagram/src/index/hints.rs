@@ -11,9 +11,9 @@
 
 mod summary;
 
-use super::tracks::TrackTable;
-use crate::lanes::Lane;
-use crate::tooltips::band_label;
+use crate::index::tooltips::band_label;
+use crate::index::tracks::TrackTable;
+use crate::select::lanes::Lane;
 use lightcone_base::format::{capitalised, shorten};
 use lightcone_engine::{HintSource, HintedRecord, Run};
 use lightcone_protocol::{TrackHint, TrackOwner};

@@ -3,7 +3,7 @@
 //! A *retry* begins when a timer makes a process send a request again. The replies that it gets,
 //! and the requests that these cause in turn, are part of it.
 
-use crate::causes::trigger_of;
+use crate::index::causes::trigger_of;
 use lightcone_base::shared_map::SharedMap;
 use lightcone_trace::causality::step_input;
 use lightcone_trace::{MessageId, NodeId, RecordKind, Trace};

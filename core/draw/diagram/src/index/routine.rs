@@ -4,7 +4,7 @@
 //! Each lab lists its routine messages; a reply is routine if the message it answers is. A lost
 //! routine message is still shown if its receiver's next input is a non-routine timeout.
 
-use crate::message_kinds::{LINK_LAYER, message_kind_of_record};
+use crate::index::message_kinds::{LINK_LAYER, message_kind_of_record};
 use lightcone_engine::Run;
 use lightcone_trace::{MessageId, Record, RecordId, RecordKind};
 use std::collections::BTreeSet;

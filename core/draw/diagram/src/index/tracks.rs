@@ -1,6 +1,6 @@
 //! Tracks: the rows of a lane that each follow one subject, such as an address, a lock or a queue.
 
-use super::hints::{BandStart, band_with_status, push_band};
+use crate::index::hints::{BandStart, band_with_status, push_band};
 use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::{TrackHint, TrackOwner};
 use lightcone_trace::RecordId;

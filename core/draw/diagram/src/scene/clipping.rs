@@ -1,7 +1,7 @@
 //! Cuts a scene's shapes to its clip, so that several scenes can share a page.
 
-use super::{Point, Rect, Scene, SceneItem, Shape};
-use crate::geometry::lerp;
+use crate::scene::geometry::lerp;
+use crate::scene::{Point, Rect, Scene, SceneItem, Shape};
 
 impl Scene {
     /// The same picture without a clip. A text or a dot on the border stays whole.

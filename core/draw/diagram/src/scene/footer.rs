@@ -1,4 +1,4 @@
-//! What a scene records for its footer. [`legend`](crate::legend) draws it.
+//! What a scene records for its footer. The layout draws it.
 
 use lightcone_trace::RecordKind;
 use lightcone_trace::hints::BandKey;

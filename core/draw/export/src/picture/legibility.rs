@@ -2,7 +2,7 @@
 
 use super::tex_escape;
 use crate::ExportFormat;
-use lightcone_diagram::font;
+use lightcone_diagram::scene::font;
 use lightcone_diagram::scene::{Scene, Shape};
 use std::collections::BTreeSet;
 

@@ -10,9 +10,9 @@ pub use raster_text::Rasterise;
 use super::Page;
 use super::{HALO_WIDTH, HATCH_WIDTH, anchor_fraction, hatch_lines, points_per_unit};
 use flate2::{Compression, write::ZlibEncoder};
-use lightcone_diagram::font;
+use lightcone_diagram::scene::font;
+use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
-use lightcone_diagram::theme::{ColourRole, Theme};
 use pdf_writer::types::{
     ActionType, AnnotationType, CidFontType, FontFlags, LineCapStyle, LineJoinStyle, SystemInfo,
     TextRenderingMode, UnicodeCmap,

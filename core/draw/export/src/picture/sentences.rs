@@ -2,7 +2,7 @@
 
 use super::tex_escape::{PLAIN_PUNCTUATION, escape_for_document};
 use crate::table::escape_markdown;
-use lightcone_diagram::svg::escape;
+use lightcone_diagram::write::svg::escape;
 use lightcone_diagram::{FigureText, OmittedTexts};
 
 /// The small letters beyond ASCII that pdfLaTeX has in its European, Vietnamese and Cyrillic font

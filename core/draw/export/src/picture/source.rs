@@ -2,7 +2,7 @@
 
 use super::png::{SIGNATURE as PNG_START, chunk, crc};
 use lightcone_base::decode::{DecodedText, decode};
-use lightcone_diagram::svg::{SCENARIO_ID, escape};
+use lightcone_diagram::write::svg::{SCENARIO_ID, escape};
 use lightcone_scenario::Shared;
 
 /// The start of a PNG's last chunk. The source goes just before it.

@@ -9,10 +9,10 @@ use super::{
     tex_escape,
 };
 use crate::to_single_line;
-use lightcone_diagram::font;
+use lightcone_diagram::scene::font;
+use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
-use lightcone_diagram::svg::format_number;
-use lightcone_diagram::theme::{ColourRole, Theme};
+use lightcone_diagram::write::svg::format_number;
 use std::collections::BTreeSet;
 use std::fmt::Write;
 

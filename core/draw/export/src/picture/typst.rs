@@ -7,10 +7,10 @@ use super::{
     HALO_WIDTH, HATCH_WIDTH, anchor_fraction, angle_degrees, hatch_lines, points_per_unit,
 };
 use crate::{is_control_or_line_break, to_single_line};
-use lightcone_diagram::font;
+use lightcone_diagram::scene::font;
+use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape};
-use lightcone_diagram::svg::format_number;
-use lightcone_diagram::theme::{ColourRole, Theme};
+use lightcone_diagram::write::svg::format_number;
 use std::fmt::Write;
 
 /// Places a text on its baseline. `before` is the fraction of its width left of the anchor.

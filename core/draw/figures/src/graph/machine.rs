@@ -7,8 +7,8 @@
 use super::highlight_ink;
 use crate::drawing::{Drawing, Font, join_parts, largest};
 use crate::geometry::{bezier, distance};
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::frame::{Highlight, MachineState, MachineTransition, StateMachine};
 
 /// The least share of the machine's size that its room must have. The page shrinks it that far.

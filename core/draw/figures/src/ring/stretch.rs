@@ -2,8 +2,8 @@
 
 use super::{BAND_PX, NODE_FONT, Ring};
 use crate::drawing::{Drawing, Font};
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Rect, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::frame::{Highlight, RingKey, RingPosition};
 
 pub(super) const HEIGHT: f32 = 43.0;

@@ -4,7 +4,7 @@
 use super::Stop;
 use crate::steps::Step;
 use crate::view::ViewSource;
-use lightcone_diagram::legend::add_footer_in_words;
+use lightcone_diagram::layout::legend::add_footer_in_words;
 use lightcone_diagram::scene::{Point, Scene};
 use lightcone_diagram::{
     Axis, DetailLevel, DiagramIndex, DiagramView, Framing, Mode, StepHeading, Timeline, lay_out,

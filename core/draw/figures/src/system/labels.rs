@@ -3,9 +3,9 @@
 use super::layout::Layout;
 use super::path::{Path, is_within};
 use crate::drawing::{Drawing, Font};
-use lightcone_diagram::geometry::centre;
+use lightcone_diagram::scene::geometry::centre;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect};
-use lightcone_diagram::theme::ColourRole;
 
 /// What it costs to cover a line on which messages may travel. Each later place costs 1 more.
 const COVERED_LINE_COST: usize = 25;

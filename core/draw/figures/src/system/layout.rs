@@ -9,7 +9,7 @@ use super::path::{Path, is_within};
 use super::seating::{GAP_MIN, MARGIN, Seat, seat};
 use super::{System, TEXT};
 use crate::geometry::distance;
-use lightcone_diagram::geometry::centre;
+use lightcone_diagram::scene::geometry::centre;
 use lightcone_diagram::scene::{Point, Rect};
 use std::cell::OnceCell;
 

@@ -11,7 +11,7 @@ use super::seating::MARGIN;
 use super::{NOTE, System};
 use crate::drawing::Drawing;
 use lightcone_diagram::scene::Shape;
-use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_trace::cards::{CardItem, ItemStyle};
 use lightcone_trace::hints::Hue;
 

@@ -7,7 +7,7 @@ use super::seating::{MARGIN, Seat};
 use super::{NOTE, System, TEXT};
 use crate::drawing::Drawing;
 use lightcone_diagram::scene::Rect;
-use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_trace::cards::{CardRow, ItemStyle};
 use lightcone_trace::frame::Status;
 use std::ops::Range;

@@ -2,7 +2,7 @@
 
 use lightcone_base::json::{JsonValue, millis_text};
 use lightcone_diagram::Words;
-use lightcone_diagram::svg::format_number;
+use lightcone_diagram::write::svg::format_number;
 use lightcone_spec::Delay;
 use lightcone_trace::frame::{LinkFrame, NetworkFrame};
 

@@ -11,8 +11,8 @@ use super::row::Entry;
 use super::seating::Seat;
 use super::{NOTE, System};
 use crate::drawing::scale_rect;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Scene};
-use lightcone_diagram::theme::ColourRole;
 use std::rc::Rc;
 
 #[derive(Clone, Debug, Default, PartialEq)]

@@ -8,10 +8,10 @@ use super::path::{Path, gaps, to_the_right};
 use super::{NOTE, TEXT};
 use crate::drawing::Drawing;
 use crate::geometry::{distance, distance_to_segment, lerp};
-use lightcone_diagram::geometry::centre;
-use lightcone_diagram::marks::rounded_rect;
+use lightcone_diagram::scene::geometry::centre;
+use lightcone_diagram::scene::marks::rounded_rect;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::hints::Hue;
 
 /// The side of the triangles through which a wall is traced.

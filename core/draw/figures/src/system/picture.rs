@@ -3,8 +3,8 @@
 use super::flight::{Flight, elapsed_share};
 use super::pills::Track;
 use crate::drawing::Drawing;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Shape};
-use lightcone_diagram::theme::ColourRole;
 use std::f32::consts::TAU;
 use std::rc::Rc;
 

@@ -13,8 +13,8 @@ use super::row::{OUTLINE_WIDTH, abbreviate};
 use crate::drawing::{Drawing, Font};
 use crate::geometry::distance_to_segment;
 use lightcone_base::sort::sort_by_key;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::hints::Hue;
 
 const PILL_HEIGHT: f32 = 1.36;

@@ -6,7 +6,7 @@ use super::path::{Path, gaps, is_within, to_the_right};
 use super::seating::Seat;
 use crate::geometry::{direction, distance, is_left_of_line, lerp};
 use lightcone_base::sort::sort_by_key;
-use lightcone_diagram::geometry::centre;
+use lightcone_diagram::scene::geometry::centre;
 use lightcone_diagram::scene::{Point, Rect};
 use std::ops::RangeInclusive;
 

@@ -3,9 +3,9 @@
 use super::TEXT;
 use super::path::Path;
 use crate::drawing::{Drawing, Font, largest};
-use lightcone_diagram::marks::outline_points;
+use lightcone_diagram::scene::marks::outline_points;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_trace::cards::{CardItem, CardRow, ItemStyle, RowKind};
 
 const ITEM_GAP: f32 = 0.25;

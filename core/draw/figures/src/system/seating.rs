@@ -2,7 +2,7 @@
 
 use super::path::{entry_into, gaps, is_within};
 use crate::geometry::distance;
-use lightcone_diagram::geometry::centre;
+use lightcone_diagram::scene::geometry::centre;
 use lightcone_diagram::scene::{Point, Rect};
 use lightcone_trace::NodeId;
 use lightcone_trace::cards::Arrangement;

@@ -2,7 +2,7 @@
 
 use super::{Document, LINE_HEIGHT, MARGIN, PARAGRAPH_GAP, SMALL, SMALL_SIZE, wrap_lines};
 use lightcone_base::table::TextTable;
-use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::scene::theme::ColourRole;
 
 /// Space between columns.
 const GUTTER: f32 = 12.0;

@@ -5,12 +5,12 @@ use crate::document::{LINE_HEIGHT, SMALL, SMALL_SIZE, ShapeList, TEXT_WIDTH, wra
 use crate::questions::join_with_and;
 use crate::{Event, Exercise, Lane, Message};
 use lightcone_base::random::Rng;
-use lightcone_diagram::geometry::{centre, direction, distance, lerp};
-use lightcone_diagram::layout::{
+use lightcone_diagram::layout::painter::{
     ArrowEnd, ArrowLine, FORBIDDEN, MARK_RADIUS, MarkSpot, NameColumn, Painter, stack_lanes,
 };
+use lightcone_diagram::scene::geometry::{centre, direction, distance, lerp};
+use lightcone_diagram::scene::theme::{ColourRole, PROCESS_COLOURS};
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem};
-use lightcone_diagram::theme::{ColourRole, PROCESS_COLOURS};
 use lightcone_spec::ExerciseKind;
 use lightcone_trace::RecordKind;
 use lightcone_trace::hints::Stroke;

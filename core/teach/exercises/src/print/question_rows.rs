@@ -4,8 +4,8 @@ use crate::document::{
     Document, LINE_HEIGHT, MARGIN, SMALL, SMALL_SIZE, ShapeList, TEXT, TEXT_SIZE, TEXT_WIDTH,
 };
 use crate::{Exercise, Question, split_event_id};
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_export::picture::wrap_text;
 use lightcone_spec::ExerciseKind;
 

@@ -1,8 +1,8 @@
 //! Keeps arrows away from unrelated events: first by moving events a little, then by bending
 //! arrows.
 
-use lightcone_diagram::geometry::distance_to_segment;
 use lightcone_diagram::scene::Point;
+use lightcone_diagram::scene::geometry::distance_to_segment;
 
 /// Minimum distance from the centre of an event to an unrelated arrow. It leaves 6 px of paper
 /// between them.

@@ -2,8 +2,8 @@
 
 use super::combined::{CombinedReport, QUESTIONS_HEADING, ReportSection, SCRIPT_HEADING, Source};
 use crate::document::zip::zip;
-use lightcone_diagram::svg;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg;
 use lightcone_export::table::{TableFormat, TextTable, escape_markdown};
 
 const SYSTEM_FILE: &str = "system.svg";

@@ -2,7 +2,8 @@
 
 use super::{answer_happened_before, find_event, format_question};
 use lightcone_base::clock::Relation;
-use lightcone_diagram::{DiagramIndex, display_event_name, drawn_event_name, event_name, tooltips};
+use lightcone_diagram::index::tooltips;
+use lightcone_diagram::{DiagramIndex, display_event_name, drawn_event_name, event_name};
 use lightcone_engine::{Attribution, Run};
 use lightcone_scenario::Remark;
 use lightcone_trace::causality::{self, Cut};

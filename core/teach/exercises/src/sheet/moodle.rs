@@ -4,7 +4,7 @@ use super::xhtml::{AnswerGap, GAP_CHARS_MIN, XML_DECLARATION, escape_html};
 use super::{ClassSheets, TaskVariant};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use lightcone_diagram::svg::escape;
+use lightcone_diagram::write::svg::escape;
 
 impl ClassSheets {
     /// The file to import into Moodle's question bank.

@@ -4,7 +4,7 @@ use super::ClassSheets;
 use super::xhtml::{AnswerGap, GAP_CHARS_MIN, XML_DECLARATION};
 use crate::document::zip::zip;
 use crate::{Exercise, Question};
-use lightcone_diagram::svg::{escape, format_number};
+use lightcone_diagram::write::svg::{escape, format_number};
 
 const QTI_NAMESPACE: &str = r#"xmlns="http://www.imsglobal.org/xsd/imsqti_v2p1""#;
 

@@ -3,8 +3,8 @@
 
 use super::{ClassSheets, TaskVariant};
 use crate::{Exercise, Question};
-use lightcone_diagram::svg;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg;
 use lightcone_spec::ExerciseKind;
 
 pub(super) const XML_DECLARATION: &str = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n";

@@ -1,8 +1,8 @@
 //! Marks the differences between two compared branches.
 
 use crate::session::FirstDifference;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_diagram::{Axis, DiagramIndex, DiagramView, LOGICAL_STEP};
 use lightcone_engine::Run;
 use lightcone_trace::RecordId;

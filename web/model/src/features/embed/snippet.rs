@@ -3,7 +3,7 @@
 use crate::features::export::{EmbedKind, short_link};
 use crate::session::Session;
 use lightcone_base::json::millis_text;
-use lightcone_diagram::svg::escape;
+use lightcone_diagram::write::svg::escape;
 use lightcone_scenario::Audience;
 
 const EMBEDDED_PARTS: &str = "diagram,transport";

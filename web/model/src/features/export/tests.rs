@@ -1,7 +1,7 @@
 use super::*;
 use crate::session::default_session;
 use lightcone_diagram::lay_out;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_trace::RecordKind;
 
 const SCREEN_SIZE: (f32, f32) = (900.0, 300.0);
@@ -40,7 +40,7 @@ fn the_visible_range_exports_the_screen_without_the_cursor() {
         scene
             .items
             .iter()
-            .any(|item| item.ink == lightcone_diagram::theme::ColourRole::Accent)
+            .any(|item| item.ink == lightcone_diagram::scene::theme::ColourRole::Accent)
     };
     assert_eq!(
         (ids(&exported.figure.scene), exported.figure.scene.width),

@@ -2,10 +2,11 @@
 
 use super::ImportedFile;
 use crate::features::export::{ExportOptions, ExportRange};
-use lightcone_diagram::legend::add_footer;
+use lightcone_diagram::layout::legend::add_footer;
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::theme::Theme;
-use lightcone_diagram::{HistoryFigure, LogFigure, lay_out_history, svg};
+use lightcone_diagram::scene::theme::Theme;
+use lightcone_diagram::write::svg;
+use lightcone_diagram::{HistoryFigure, LogFigure, lay_out_history};
 use lightcone_export::ExportFormat;
 use lightcone_split::split_point;
 

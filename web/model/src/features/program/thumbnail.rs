@@ -2,7 +2,7 @@
 
 use super::opening_scenario;
 use crate::session::Session;
-use lightcone_diagram::geometry::distance_to_segment;
+use lightcone_diagram::scene::geometry::distance_to_segment;
 use lightcone_diagram::scene::{ArrowHitbox, Point, Rect, Scene, Shape, ShapeOwner};
 use lightcone_diagram::{DiagramView, lay_out};
 use lightcone_figures::system::{PaintOptions, Painter, System};

@@ -2,7 +2,8 @@
 
 use crate::session::{BranchId, CompareTarget, last_significant_arrival_us};
 use lightcone_base::format::format_ms;
-use lightcone_diagram::{DiagramIndex, tooltips};
+use lightcone_diagram::DiagramIndex;
+use lightcone_diagram::index::tooltips;
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_split::split_point;

@@ -2,7 +2,7 @@
 
 use crate::session::unique_records;
 use lightcone_base::format::format_ms;
-use lightcone_diagram::tooltips::describe_event;
+use lightcone_diagram::index::tooltips::describe_event;
 use lightcone_engine::Run;
 use lightcone_trace::{
     Action, MessageChange, MessageId, MessageSelector, NodeId, RecordId, RecordKind,

@@ -5,7 +5,7 @@
 
 use crate::session::{Session, StoryStep, completed_run};
 use lightcone_diagram::Rewriting;
-use lightcone_diagram::tooltips::describe_event;
+use lightcone_diagram::index::tooltips::describe_event;
 use lightcone_engine::event_ref::EventRef;
 use lightcone_engine::{Attribution, Run};
 use lightcone_scenario::{Remark, Scenario, Step};

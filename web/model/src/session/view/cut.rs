@@ -1,7 +1,8 @@
 //! A cut across the lanes, and whether it is consistent.
 
 use crate::session::DetailSettings;
-use lightcone_diagram::{Axis, CutLine, DiagramIndex, tooltips};
+use lightcone_diagram::index::tooltips;
+use lightcone_diagram::{Axis, CutLine, DiagramIndex};
 use lightcone_engine::Run;
 use lightcone_trace::causality::{self, Cut};
 use lightcone_trace::{NodeId, RecordId, RecordKind};

@@ -1,7 +1,7 @@
 //! The search for events, which runs a few milliseconds per frame.
 
 use lightcone_diagram::DiagramIndex;
-use lightcone_diagram::search::{Query, Search};
+use lightcone_diagram::index::search::{Query, Search};
 use lightcone_engine::Run;
 use lightcone_trace::RecordId;
 

@@ -1,8 +1,8 @@
 //! The events that the user has selected or points at.
 
 use lightcone_base::clock::Relation;
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Scene, SceneItem, Shape, ShapeOwner};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_engine::Run;
 use lightcone_trace::causality::{self, is_event};
 use lightcone_trace::frame::Frame;

@@ -1,7 +1,7 @@
 //! Applies a lab's [`SummaryHint`]s, and notices when a round trip or a retry must not be folded.
 
 use super::HintTable;
-use crate::folding::{REDIRECTS, RETRIES};
+use crate::index::folding::{REDIRECTS, RETRIES};
 use crate::index::plumbing::Plumbing;
 use crate::index::retries::Retries;
 use lightcone_engine::Run;

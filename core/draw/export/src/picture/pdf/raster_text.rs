@@ -5,9 +5,9 @@
 //! copying.
 
 use super::{FontFiles, TextKey, anchor_fraction, deflate};
-use lightcone_diagram::font::text_width;
+use lightcone_diagram::scene::font::text_width;
+use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Rect, Scene, SceneItem, Shape};
-use lightcone_diagram::theme::{ColourRole, Theme};
 use pdf_writer::{Filter, Pdf, Ref};
 
 /// Bitmap pixels per scene unit: 576 dpi.

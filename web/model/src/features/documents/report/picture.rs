@@ -1,7 +1,7 @@
 //! A picture in a report. It is stored as its shapes, so it stays exactly as it was added.
 
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Scene, SceneItem, Shape};
-use lightcone_diagram::theme::ColourRole;
 use lightcone_scenario::Shared;
 use serde::{Deserialize, Serialize};
 

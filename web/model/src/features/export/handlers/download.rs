@@ -4,7 +4,7 @@ use crate::features::export::{PNG_SIDE_MAX_PX, text_notice};
 use crate::page::platform::{Callback, FigureFile, PngImage};
 use crate::page::{Message, Page};
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::theme::Theme;
+use lightcone_diagram::scene::theme::Theme;
 use lightcone_export::ExportFormat;
 
 /// Downloads a PNG, or reports that it is too large.

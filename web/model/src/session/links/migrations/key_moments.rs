@@ -8,7 +8,7 @@
 
 use super::moments::Moments;
 use lightcone_base::sort::sort_by_key;
-use lightcone_diagram::tooltips::{band_label, describe_event};
+use lightcone_diagram::index::tooltips::{band_label, describe_event};
 use lightcone_diagram::{Phase, changes_status};
 use lightcone_engine::Run;
 use lightcone_lab_common::migrations::moments::notable_messages;

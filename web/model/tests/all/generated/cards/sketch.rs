@@ -1,11 +1,11 @@
 //! A small space-time diagram whose marks are placed by hand.
 
 use lightcone_core::trace::hints::Hue;
-use lightcone_diagram::geometry::{direction, distance, lerp};
-use lightcone_diagram::marks::{arrowhead, rounded_rect};
+use lightcone_diagram::scene::geometry::{direction, distance, lerp};
+use lightcone_diagram::scene::marks::{arrowhead, rounded_rect};
+use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, SceneItem, Shape, TextAnchor};
-use lightcone_diagram::svg::write_inline;
-use lightcone_diagram::theme::ColourRole;
+use lightcone_diagram::write::svg::write_inline;
 use std::ops::Range;
 
 pub(super) const WIDTH_PX: f32 = 288.0;

@@ -1,0 +1,408 @@
+//! From a run and a view to a scene: [`Content`] says what is drawn, [`Projection`] where, and
+//! [`Painter`] how.
+
+mod background;
+mod cut;
+mod events;
+mod footer;
+mod headings;
+mod lane_names;
+mod messages;
+mod partitions;
+mod projection;
+mod routing;
+mod ruler;
+mod steps;
+mod upcoming;
+
+pub use upcoming::ring_upcoming_event;
+
+use crate::index::DiagramIndex;
+use crate::index::axis::Axis;
+use crate::layout::figure::RunFigure;
+use crate::layout::legend::add_footer_of_view;
+use crate::layout::painter::{
+    BandSpan, LANE_MARGIN, MarkSpot, Painter, RIGHT_MARGIN, RULER_HEIGHT, Strip, fit_lanes,
+};
+use crate::layout::sheet;
+use crate::layout::view::DiagramView;
+use crate::scene::geometry::Orientation;
+use crate::scene::{Point, Rect, Scene};
+use crate::select::drawing::{Content, Side};
+use crate::select::lanes::{Lane, Lanes};
+use lightcone_engine::Run;
+use lightcone_split::split_point;
+use lightcone_trace::frame::Frame;
+use lightcone_trace::{NodeId, RecordId, Trace};
+use projection::Projection;
+
+/// The width of the times beside the lanes when time runs downwards.
+pub(crate) const VERTICAL_RULER_WIDTH: f32 = 76.0;
+/// The largest distance between two tracks of a lane.
+const TRACK_SPACING: f32 = 23.0;
+/// The distance between lanes in an export when time runs downwards.
+pub(crate) const VERTICAL_LANE_SPACING: f32 = 170.0;
+/// Room for a band and a label.
+const READABLE_LANE_SPACING: f32 = 38.0;
+/// The position of omitted lanes.
+const OFF_SCREEN: f32 = -1_000.0;
+/// With more marks than this, lanes show density instead. Exports have a higher limit, since
+/// readers cannot zoom in.
+const MARKS_MAX: usize = 3_000;
+pub(crate) const EXPORT_MARKS_MAX: usize = 50_000;
+/// With more arrows than this, all stay straight, since curves would only add to the clutter.
+pub(crate) const ROUTED_ARROWS_MAX: usize = 120;
+
+/// The height of a diagram whose lanes are `spacing` pixels apart.
+pub(crate) fn height_for(lanes: usize, spacing: f32) -> f32 {
+    RULER_HEIGHT + 2.0 * LANE_MARGIN + spacing * lanes.saturating_sub(1) as f32
+}
+
+/// Like [`height_for`], with the tracks of some lanes.
+pub(crate) fn row_height(lanes: &Lanes, spacing: f32) -> f32 {
+    let tracks = (lanes.all.len() - lanes.count()) as f32 * TRACK_SPACING.min(spacing * 0.38);
+    height_for(lanes.count(), spacing) + tracks
+}
+
+/// The least height at which labels fit between the lanes of a view.
+pub fn readable_height(run: &Run, index: &DiagramIndex, view: &DiagramView) -> f32 {
+    row_height(&Lanes::of(run, index, view), READABLE_LANE_SPACING)
+}
+
+/// The length of the time axis in one row of a view.
+pub(crate) fn axis_length(lanes: &Lanes, view: &DiagramView) -> f32 {
+    let length = if view.orientation == Orientation::Down {
+        view.height
+    } else {
+        view.width
+    };
+    (length - lane_names::names_extent(lanes, view) - RIGHT_MARGIN).max(1.0)
+}
+
+/// Lays out a view of a run.
+pub fn lay_out(run: &Run, index: &DiagramIndex, view: &DiagramView, frame: &Frame) -> Scene {
+    match view.step_rows() {
+        Some(_) => lay_out_down_the_page(run, index, view, frame),
+        None => lay_out_along_axis(run, index, view, frame),
+    }
+}
+
+/// Lays out a view whose steps are rows. A short run does not need this, so it stays out of the
+/// page's first download.
+#[split_point("rows")]
+fn lay_out_down_the_page(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    frame: &Frame,
+) -> Scene {
+    RunFigure::new(run, index, view, frame, None).scene
+}
+
+pub(crate) fn lay_out_along_axis(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    frame: &Frame,
+) -> Scene {
+    let rows = if view.orientation == Orientation::Right {
+        view.rows.max(1)
+    } else {
+        1
+    };
+    let draw_rows = |height: f32| {
+        let row_height = height / f32::from(rows);
+        let draw = |row: u8| RunRow::new(run, index, view, frame, row, row_height).draw();
+        sheet::stack(&mut (0..rows).map(draw))
+    };
+
+    let mut scene = draw_rows(view.height);
+    if view.footer {
+        // The footer's text, and so its height, depends on what is drawn. Measure it with the first
+        // scene, and draw the rows again in the height that it leaves.
+        add_footer_of_view(&mut scene, run, view);
+        scene = draw_rows(2.0 * view.height - scene.height);
+        add_footer_of_view(&mut scene, run, view);
+        scene.height = scene.height.max(view.height);
+    }
+    scene
+}
+
+fn marks_max(view: &DiagramView) -> usize {
+    if view.now_us.or(view.seen_us).is_some() {
+        MARKS_MAX
+    } else {
+        EXPORT_MARKS_MAX
+    }
+}
+
+/// Whether a view has too many events for marks and arrows, and shows their density instead.
+pub fn is_dense(run: &Run, index: &DiagramIndex, view: &DiagramView) -> bool {
+    let (first, end) = visible_records(run.trace(), index, view);
+    Content::select(run, index, view, first..end, marks_max(view)).is_dense
+}
+
+/// First record that a view shows, and the one after the last.
+pub fn visible_records(
+    trace: &Trace,
+    index: &DiagramIndex,
+    view: &DiagramView,
+) -> (RecordId, RecordId) {
+    let records = match view.step_rows() {
+        Some(paper) => paper.records.clone(),
+        None => Projection::new(trace, index, view, 0.0, 1.0, None).records(),
+    };
+    (records.start, records.end)
+}
+
+/// One row of a diagram under construction. Most diagrams have only one.
+struct RunRow<'a> {
+    run: &'a Run,
+    trace: &'a Trace,
+    index: &'a DiagramIndex,
+    view: &'a DiagramView,
+    frame: &'a Frame,
+    projection: Projection<'a>,
+    content: Content<'a>,
+    painter: Painter,
+    plot: Rect,
+    is_last_row: bool,
+    /// The place of each of the content's marks.
+    spots: Vec<MarkSpot>,
+    bands: Vec<BandSpan>,
+    /// The sides of partitions in this row, with their boxes.
+    sides: Vec<(Side, Rect)>,
+    /// The lit records that violate a rule themselves.
+    offending: Vec<RecordId>,
+    /// The number of the scene's items that lie behind all arrows, marks and text.
+    backdrop_len: usize,
+}
+
+impl<'a> RunRow<'a> {
+    fn new(
+        run: &'a Run,
+        index: &'a DiagramIndex,
+        view: &'a DiagramView,
+        frame: &'a Frame,
+        row: u8,
+        height: f32,
+    ) -> RunRow<'a> {
+        let trace = run.trace();
+        let lanes = Lanes::of(run, index, view);
+        let is_vertical = view.orientation == Orientation::Down;
+
+        // The plot is what the names and the ruler leave.
+        let (breadth, top) = if is_vertical {
+            (view.width, VERTICAL_RULER_WIDTH)
+        } else {
+            (height, RULER_HEIGHT)
+        };
+        // With time downwards, the footer takes its room from the axis.
+        let footer_px = if is_vertical {
+            view.height - height
+        } else {
+            0.0
+        };
+        let plot = Rect {
+            x: lane_names::names_extent(&lanes, view),
+            y: top,
+            w: (axis_length(&lanes, view) - footer_px).max(1.0),
+            h: (breadth - top - 2.0).max(1.0),
+        };
+
+        // The axis decides which records fall into this row.
+        let is_wrapped = view.rows > 1 && !is_vertical;
+        let projection = Projection::new(
+            trace,
+            index,
+            view,
+            plot.x,
+            plot.w,
+            is_wrapped.then_some(row),
+        );
+        let content = Content::select(run, index, view, projection.records(), marks_max(view));
+
+        // Spread the lanes over the plot. A process with several tracks is located at their middle.
+        let track_spacing = track_spacing(&lanes, plot.h);
+        let strips: Vec<Strip> = lanes.all.iter().map(strip_of).collect();
+        let (lane_ys, lane_spacing) = fit_lanes(
+            &strips,
+            view.orientation,
+            plot,
+            track_spacing.unwrap_or(0.0),
+        );
+        let middle =
+            |first: usize| f32::midpoint(lane_ys[first], lane_ys[lanes.tracks_from(first).end - 1]);
+        let y_of = |node: usize| lanes.of_node(node as NodeId).map_or(OFF_SCREEN, middle);
+        let process_ys = (0..run.names().len()).map(y_of).collect();
+
+        let size = (view.width, height);
+        let mut painter = Painter::new(size, plot, plot.padded(7.0, 1.0), lane_ys, lane_spacing);
+        painter.scene = Scene {
+            lanes: process_ys,
+            clip: Some(Rect {
+                x: plot.x - 8.0,
+                y: 0.0,
+                w: plot.w + 16.0,
+                h: breadth,
+            }),
+            orientation: view.orientation,
+            millimetres: view.millimetres,
+            has_pinned_chips: view.axis == Axis::Time,
+            ..painter.scene
+        };
+        painter.track_spacing = track_spacing;
+        painter.piles_marks = !view.folded || projection.scale.is_none();
+
+        let is_last_row = !is_wrapped || row + 1 == view.rows;
+        RunRow {
+            run,
+            trace,
+            index,
+            view,
+            frame,
+            projection,
+            offending: content.offending_records(),
+            content,
+            painter,
+            plot,
+            is_last_row,
+            spots: Vec::new(),
+            bands: Vec::new(),
+            sides: Vec::new(),
+            backdrop_len: 0,
+        }
+    }
+
+    /// The order matters twice: later shapes cover earlier ones, and earlier labels get the better
+    /// places.
+    fn draw(mut self) -> Scene {
+        if self.painter.is_vertical() && self.painter.track_spacing.is_some() {
+            // The names of the tracks reach up to the plot.
+            self.painter.placer.reserve(Rect {
+                x: 0.0,
+                w: self.plot.x,
+                ..self.plot
+            });
+        }
+
+        self.draw_ruler();
+        self.draw_partitions();
+        self.draw_lanes();
+        self.outline_partitions();
+        self.backdrop_len = self.painter.scene.items.len();
+
+        if self.content.is_dense {
+            self.draw_density();
+            self.label_partitions();
+            self.draw_hinted_cuts();
+            self.label_bands();
+        } else {
+            self.draw_events();
+        }
+
+        self.write_note();
+        self.draw_cursor();
+        // On screen, the cut's handles lie on top.
+        if !self.view.footer || self.content.is_dense {
+            self.draw_cut();
+        }
+        self.draw_lane_names();
+        self.interrupt_violation_lines();
+        self.painter.finish()
+    }
+
+    /// Draws the arrows and marks, and then their labels.
+    fn draw_events(&mut self) {
+        self.painter.has_fixed_wordings = self.view.rows > 1;
+
+        self.painter
+            .earlier_labels
+            .clone_from(&self.view.earlier_labels);
+
+        // Arrows end at marks, so the marks need their places first, although they lie on top.
+        self.place_marks();
+        let mut lines = self.arrow_lines();
+        self.keep_arrows_off_marks(&mut lines);
+        self.painter.reserve_marks(&self.spots);
+        self.highlight(&lines);
+        let rounds = self.painter.draw_arrows(&lines);
+        self.draw_solid_bands();
+        self.locate_boots();
+        self.draw_marks();
+        self.draw_messages_in_transit(&lines);
+
+        self.label_partitions();
+        self.reserve_step_lines();
+        self.draw_hinted_cuts();
+        if self.view.footer {
+            self.draw_cut();
+        }
+
+        // The labels that can move least choose their places first.
+        if self.projection.scale.is_some() {
+            self.label_bands();
+            self.draw_clocks();
+        } else {
+            // A linear axis has made no room for either, and a word can be shortened.
+            self.draw_clocks();
+            self.label_bands();
+        }
+        self.draw_selection_letters();
+        let shown_callouts = self.draw_steps();
+        self.painter.label_narrow_bands();
+        self.painter.label_arrows(&lines, &rounds);
+        self.draw_notes(&shown_callouts);
+
+        self.describe_symbols(&lines);
+    }
+
+    fn is_in_row(&self, x: f32) -> bool {
+        self.painter.is_in_row(x)
+    }
+
+    fn lane_y(&self, lane: usize) -> f32 {
+        self.painter.lane_ys[lane]
+    }
+
+    fn spot_of(&self, id: RecordId) -> Option<&MarkSpot> {
+        self.spots.get(self.content.mark_of(id)?)
+    }
+
+    /// Where a record is drawn, or would be. `None` if it has no lane.
+    fn point_of(&self, id: RecordId) -> Option<Point> {
+        if let Some(spot) = self.spot_of(id) {
+            return Some(spot.at);
+        }
+        let lane = self.content.lanes.of_node(self.trace.record(id).node)?;
+        Some((self.projection.x_of(id), self.lane_y(lane)))
+    }
+
+    /// The position of the current time. `None` in an export of the whole run.
+    fn x_of_now(&self) -> Option<f32> {
+        let now_us = self.view.now_us.or(self.view.seen_us)?;
+        Some(self.projection.x_of_cursor(self.frame.event, now_us))
+    }
+}
+
+/// The distance between the tracks of a lane. `None` if no lane has several.
+fn track_spacing(lanes: &Lanes, room: f32) -> Option<f32> {
+    if lanes.count() >= lanes.all.len() {
+        return None;
+    }
+
+    // Tracks need the height of a letter before lanes get room between them. `gap` is that room, as
+    // a multiple of the distance between tracks.
+    let spacing = |gap: f32| room / (lanes.all.len() as f32 + gap * lanes.count() as f32);
+    Some(spacing(1.3).clamp(15.0, TRACK_SPACING).min(spacing(0.4)))
+}
+
+fn strip_of(lane: &Lane) -> Strip {
+    if lane.is_continuation {
+        Strip::Track
+    } else if lane.is_thin {
+        Strip::Thin
+    } else {
+        Strip::Open
+    }
+}

@@ -1,0 +1,451 @@
+//! A run's diagram with its caption, as one picture or as pages.
+
+use crate::index::DiagramIndex;
+use crate::layout::axis::{lay_out_along_axis, visible_records};
+use crate::layout::caption::{Caption, FigureText, add_paragraph, add_steps};
+use crate::layout::defects::{Defects, footprint_of};
+use crate::layout::legend::add_footer_of_view;
+use crate::layout::preset::FigurePreset;
+use crate::layout::rows::{StepLettering, VerticalLayout};
+use crate::layout::view::DiagramView;
+use crate::scene::{Rect, Scene, SceneItem};
+use crate::select::drawing::Content;
+use crate::select::highlights::Highlights;
+use crate::select::overview::losses::explaining_losses;
+use crate::select::words::Words;
+use lightcone_engine::Run;
+use lightcone_engine::story::{Story, builder_for_clocks};
+use lightcone_trace::frame::Frame;
+use lightcone_trace::{RecordId, RecordKind};
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::sync::Arc;
+
+/// The share of a slide that the diagram keeps, however long the caption is.
+const SLIDE_DIAGRAM_FRACTION: f32 = 0.5;
+const BOTTOM_MARGIN: f32 = 3.0;
+/// A page rather cuts through something than stays emptier than this.
+const PAGE_FILL_MIN: f32 = 0.55;
+/// A shape of at most this height is a mark or a word, which a page must not cut.
+const SMALL_SHAPE_PX: f32 = 30.0;
+/// How far a break may move from the edge of a step, to pass a word that lies on it.
+const NUDGES: [f32; 7] = [0.0, 4.0, -4.0, 8.0, -8.0, 14.0, -14.0];
+
+/// A finished figure.
+#[derive(Clone, Debug)]
+pub struct RunFigure {
+    pub scene: Scene,
+    /// Empty if the figure has no caption.
+    pub text: FigureText,
+    height_max_mm: Option<f32>,
+    has_dropped_sentences: bool,
+    /// Where a page may end, from the top.
+    breaks: Vec<f32>,
+    /// Only the closing sentence and the legend lie below this.
+    steps_end: f32,
+    /// If the steps are rows: the strip with the lanes' names, and the lower edge of each row.
+    names: Option<Range<f32>>,
+    row_ends: Vec<f32>,
+    /// The height that the figure would have if it ended after each row.
+    heights_by_step: Vec<f32>,
+    /// The records that must be drawn, because a sentence tells them.
+    told: Vec<RecordId>,
+}
+
+impl RunFigure {
+    /// With a caption, the figure also has the steps' sentences and the run's outcome.
+    pub fn new(
+        run: &Run,
+        index: &DiagramIndex,
+        view: &DiagramView,
+        frame: &Frame,
+        caption: Option<&Caption>,
+    ) -> RunFigure {
+        let mut view = view.clone();
+        view.excerpt.numbered |= caption.is_some();
+        let story = match view.paper() {
+            Some(paper) => Arc::clone(&paper.story),
+            None if caption.is_some() => Arc::new(builder_for_clocks(run, view.labels).build(run)),
+            None => Arc::default(),
+        };
+        let mut heading = Scene {
+            width: view.width,
+            ..Scene::default()
+        };
+        let mut text = FigureText::default();
+        if let Some(caption) = caption {
+            text = figure_text(run, index, &view, &story, caption);
+            let worded = Caption {
+                title: text.title.clone(),
+                settings: text.settings.clone(),
+                link: caption.link.clone(),
+            };
+            worded.add_to(&mut heading, view.omitted);
+        }
+        let mut below = TextBelow::of(&text, &view);
+        let mut figure = RunFigure {
+            scene: Scene::default(),
+            text,
+            height_max_mm: view.paper().map(|paper| paper.height_max_mm),
+            has_dropped_sentences: view.paper().is_some_and(|paper| paper.omits_sentences),
+            breaks: Vec::new(),
+            steps_end: f32::MAX,
+            names: None,
+            row_ends: Vec::new(),
+            heights_by_step: Vec::new(),
+            told: drawable_records(run, index, &view),
+        };
+
+        if let Some(paper) = view.step_rows() {
+            let content = Content::select(run, index, &view, paper.records.clone(), usize::MAX);
+            let layout = VerticalLayout::new(content, paper, caption.is_some());
+            let body = layout.draw(StepLettering::Drawn);
+            if layout.has_sentences() {
+                below.steps.clear();
+            }
+            figure.scene = body.scene;
+            let names_end = figure.scene.plot.map_or(0.0, |plot| plot.y);
+            figure.names = Some(heading.height..heading.height + names_end);
+            figure
+                .row_ends
+                .extend(body.row_edges[1..].iter().map(|y| y + heading.height));
+            figure.add_heading(heading);
+            figure.add_text_below_rows(run, &view, &below);
+            if is_slide(&view) {
+                figure.scene.height = figure.scene.height.max(view.width * 9.0 / 16.0);
+            }
+        } else {
+            figure.lay_out_along_axis(run, index, view.clone(), frame, heading, &below);
+        }
+        figure
+    }
+
+    fn add_text_below_rows(&mut self, run: &Run, view: &DiagramView, below: &TextBelow) {
+        let rows_end = self.scene.height;
+        let edges = below.add_to(&mut self.scene, 1);
+        add_footer_of_view(&mut self.scene, run, view);
+
+        let text_end = edges.last().copied().unwrap_or(0.0);
+        for (row, row_end) in self.row_ends.iter().enumerate() {
+            let later_text = edges.get(row + 1).map_or(0.0, |edge| text_end - edge);
+            self.heights_by_step
+                .push(self.scene.height - (rows_end - row_end) - later_text);
+        }
+        self.breaks = [self.row_ends.clone(), edges].concat();
+        // The legend does not get a page of its own.
+        self.steps_end = self.breaks.pop().unwrap_or(f32::MAX);
+    }
+
+    fn lay_out_along_axis(
+        &mut self,
+        run: &Run,
+        index: &DiagramIndex,
+        mut view: DiagramView,
+        frame: &Frame,
+        heading: Scene,
+        below: &TextBelow,
+    ) {
+        // A slide has a fixed height, so its steps stand in two columns.
+        let is_slide = is_slide(&view);
+        let columns = if is_slide && below.steps.len() > 2 {
+            2
+        } else {
+            1
+        };
+        if is_slide {
+            let mut text = heading.clone();
+            below.add_to(&mut text, columns);
+            view.height -= text
+                .height
+                .min(view.height * (1.0 - SLIDE_DIAGRAM_FRACTION));
+        }
+        self.scene = lay_out_along_axis(run, index, &view, frame);
+        if heading.height > 0.0 {
+            add_footer_of_view(&mut self.scene, run, &view);
+        }
+        self.add_heading(heading);
+        if let Some(clip) = self.scene.clip {
+            let rows = self.scene.rows.len() + 1;
+            let row_end = |row: usize| clip.y + clip.h * row as f32 / rows as f32;
+            self.breaks.extend((1..rows).map(row_end));
+        }
+        self.breaks.extend(below.add_to(&mut self.scene, columns));
+    }
+
+    fn add_heading(&mut self, heading: Scene) {
+        self.scene.shift_down(heading.height);
+        self.scene.items.extend(heading.items);
+    }
+
+    pub fn defects(&self) -> Defects {
+        Defects::of(&self.scene, &self.told)
+    }
+
+    /// The printed height, if the figure has a printed width.
+    pub fn height_mm(&self) -> Option<f32> {
+        Some(self.scene.millimetres? * self.scene.height / self.scene.width)
+    }
+
+    /// The height of a page in the scene's units, if the figure is taller.
+    fn exceeded_height(&self) -> Option<f32> {
+        let height = self.height_max_mm? * self.scene.width / self.scene.millimetres?;
+        (self.scene.height > height + 0.01).then_some(height)
+    }
+
+    /// Whether the steps have only their numbers, because their sentences did not fit.
+    pub fn has_dropped_sentences(&self) -> bool {
+        self.has_dropped_sentences
+    }
+
+    pub fn fits_page(&self) -> bool {
+        self.exceeded_height().is_none()
+    }
+
+    /// Says how tall the figure is and what would fit, if it is too tall for its page. The
+    /// sentence lacks its capital letter and full stop.
+    pub fn overflow(&self) -> Option<String> {
+        let height_max = self.exceeded_height()?;
+        let mut text = format!(
+            "the figure is {} mm tall, which is more than {} mm",
+            self.height_mm()?.ceil(),
+            self.height_max_mm?
+        );
+        match self
+            .heights_by_step
+            .partition_point(|height| *height <= height_max)
+        {
+            0 => text += "; a shorter part of the run would fit",
+            1 => text += "; step 1 alone would fit",
+            count => text += &format!("; steps 1 to {count} would fit"),
+        }
+        Some(text + ", and a PDF continues on further pages")
+    }
+
+    /// The figure as pages that fit. Each further one repeats the lanes' names.
+    pub fn pages(&self) -> Vec<Scene> {
+        let Some(height_max) = self.exceeded_height() else {
+            return vec![self.scene.clone()];
+        };
+        let bounds = |item: &SceneItem| footprint_of(&item.shape).bounds();
+        let extents = Vec::from_iter(self.scene.items.iter().map(bounds));
+        let rows_end = self.row_ends.last().copied().unwrap_or(0.0);
+        let mut pages = Vec::new();
+        let mut start = 0.0;
+        while start < self.scene.height {
+            let continues_rows = 0.0 < start && start < rows_end;
+            let names = if continues_rows {
+                self.names.clone()
+            } else {
+                None
+            };
+            let room = height_max - names.as_ref().map_or(0.0, |names| names.end - names.start);
+            let end = self.end_of_page(&extents, start, room);
+            let mut page = Scene {
+                width: self.scene.width,
+                millimetres: self.scene.millimetres,
+                orientation: self.scene.orientation,
+                ..Scene::default()
+            };
+            if let Some(names) = names {
+                self.copy_strip(&extents, names, &mut page);
+                page.items.retain(|item| !item.clipped);
+            }
+            self.copy_strip(&extents, start..end, &mut page);
+            pages.push(page);
+            start = end;
+        }
+        pages
+    }
+
+    /// The last break that fits and cuts no mark or word. Without one, any place that cuts nothing,
+    /// or else the end of the room.
+    fn end_of_page(&self, extents: &[Rect], start: f32, room: f32) -> f32 {
+        if self.scene.height <= start + room {
+            return self.scene.height;
+        }
+        let cuts_nothing = |y: &f32| {
+            let is_cut = |rect: &Rect| rect.y + 1.0 < *y && *y < rect.bottom() - 1.0;
+            !extents
+                .iter()
+                .any(|rect| self.is_small(rect) && is_cut(rect))
+        };
+        let allowed = start + PAGE_FILL_MIN * room..=start + room;
+        let breaks = self.breaks.iter().rev();
+        let nudged = breaks.flat_map(|y| NUDGES.map(|nudge| y + nudge));
+        // The last page needs more than the legend.
+        let lowest = (start + room).min(self.steps_end - SMALL_SHAPE_PX);
+        let anywhere = (0..(room / 4.0) as u32).map(|step| lowest - step as f32);
+        let mut places = nudged.chain(anywhere).filter(|y| allowed.contains(y));
+        places.find(cuts_nothing).unwrap_or(start + room)
+    }
+
+    /// Whether a shape is a mark or a word, which belongs on one page.
+    fn is_small(&self, extent: &Rect) -> bool {
+        extent.h <= SMALL_SHAPE_PX && extent.w <= self.scene.width / 2.0
+    }
+
+    /// Adds a horizontal strip of the scene below a page. Bands and arrows are clipped to it.
+    fn copy_strip(&self, extents: &[Rect], strip: Range<f32>, page: &mut Scene) {
+        let shift = page.height - strip.start;
+        for (item, extent) in self.scene.items.iter().zip(extents) {
+            let is_inside = match item.clipped && !self.is_small(extent) {
+                true => extent.y < strip.end && extent.bottom() > strip.start,
+                false => strip.contains(&(extent.y + extent.h / 2.0)),
+            };
+            if is_inside {
+                let mut item = item.clone();
+                item.shape.shift(0.0, shift);
+                item.part = None;
+                page.items.push(item);
+            }
+        }
+        page.clip = self.scene.clip.map(|clip| {
+            let top = clip.y.max(strip.start);
+            Rect {
+                y: top + shift,
+                h: (clip.bottom().min(strip.end) - top).max(0.0),
+                ..clip
+            }
+        });
+        page.height += strip.end - strip.start;
+    }
+}
+
+fn is_slide(view: &DiagramView) -> bool {
+    view.millimetres == Some(FigurePreset::Slide.width_mm())
+}
+
+fn figure_text(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    story: &Story,
+    caption: &Caption,
+) -> FigureText {
+    let words = Words::of(run, view);
+    let caption = view.part.as_ref().map_or(caption, |part| &part.caption);
+    let outcome = match &view.part {
+        Some(part) => Some(&part.outcome),
+        None => closes_story(run, index, view, story).then_some(&story.outcome),
+    };
+    // The view has its steps in the user's words already, but the log needs their originals.
+    if view.phrase_log.is_some() {
+        for event in Highlights::before_replacements(run, index, story, &run.trace().ids()).events {
+            words.sentences(&event.step.says);
+        }
+    }
+    let steps = view.excerpt.events.iter();
+    let closing = outcome.into_iter().chain(&view.remarks);
+    FigureText {
+        title: words.sentences(&caption.title),
+        settings: words.sentences(&caption.settings),
+        steps: steps.map(|event| event.step.says.clone()).collect(),
+        closing: closing.map(|text| words.sentences(text)).collect(),
+    }
+}
+
+/// The sentences under a diagram.
+#[derive(Default)]
+struct TextBelow {
+    steps: Vec<String>,
+    closing: Vec<String>,
+}
+
+impl TextBelow {
+    fn of(text: &FigureText, view: &DiagramView) -> TextBelow {
+        let mut below = TextBelow::default();
+        if view.omitted.sentences {
+            return below;
+        }
+        let paper = view.paper();
+        if !paper.is_some_and(|paper| paper.omits_sentences) {
+            below.steps.clone_from(&text.steps);
+        }
+        below.closing.clone_from(&text.closing);
+        below
+    }
+
+    /// Returns the upper edge of each step, and then the lower edge of the last.
+    fn add_to(&self, scene: &mut Scene, columns: usize) -> Vec<f32> {
+        if self.steps.is_empty() && self.closing.is_empty() {
+            return Vec::new();
+        }
+        scene.height += BOTTOM_MARGIN;
+        let steps = Vec::from_iter(self.steps.iter().map(String::as_str));
+        let mut edges = add_steps(scene, &steps, columns);
+        if !steps.is_empty() {
+            edges.push(scene.height);
+        }
+        for paragraph in &self.closing {
+            add_paragraph(scene, paragraph);
+        }
+        edges
+    }
+}
+
+/// False if the view ends before the story does, or a built-in scenario's steps already close it.
+fn closes_story(run: &Run, index: &DiagramIndex, view: &DiagramView, story: &Story) -> bool {
+    let scenario = run.scenario();
+    let is_prepared = scenario.own_steps().is_empty()
+        && scenario.remarks().is_empty()
+        && scenario.subtitle().is_none()
+        && scenario.automatic_steps_from_us().is_none()
+        && !scenario.effective_steps().is_empty();
+    let (_, end) = visible_records(run.trace(), index, view);
+    let reaches_end =
+        story.steps.last().is_none_or(|last| last.first < end) || scenario.subtitle().is_some();
+    reaches_end && !is_prepared && index.filter().is_none()
+}
+
+/// The records that the view's automatic steps mention, and the losses that explain them.
+pub(crate) fn told_records(
+    run: &Run,
+    index: &DiagramIndex,
+    view: &DiagramView,
+    story: &Story,
+) -> Vec<RecordId> {
+    let automatic = view
+        .excerpt
+        .events
+        .iter()
+        .filter(|event| event.is_automatic());
+    let mut shown = BTreeSet::from_iter(automatic.filter_map(|event| story.step_at(event.id)));
+    shown.retain(|&step| !story.steps[step].is_folded);
+    let clauses = shown.iter().flat_map(|&step| &story.steps[step].clauses);
+    let mut told = Vec::from_iter(clauses.map(|clause| clause.record));
+
+    // The count of the retries stands for their losses.
+    let retries = &index.hints.summary.retries;
+    let losses = explaining_losses(run, story, shown.iter().copied()).into_iter();
+    let losses = losses.map(|(_, loss)| loss);
+    told.extend(losses.filter(|&loss| retries.futile(run.trace().record(loss).message).is_none()));
+    told.sort_unstable();
+    told
+}
+
+/// The told messages, losses and faults that need a mark or an arrow. A bar stands for those of its
+/// round, and a group's lane for those within the group.
+fn drawable_records(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Vec<RecordId> {
+    let trace = run.trace();
+    let lanes = crate::select::lanes::Lanes::of(run, index, view);
+    let (first, end) = visible_records(trace, index, view);
+    let is_drawable = |&id: &RecordId| {
+        let record = trace.record(id);
+        let has_shape = match (record.kind, record.message_id()) {
+            (RecordKind::Send | RecordKind::Receive | RecordKind::Drop, Some(message)) => {
+                let message = trace.message(message);
+                lanes.of_node(message.from) != lanes.of_node(message.to)
+            }
+            (kind, _) => crate::index::changes_status(kind),
+        };
+        let is_in_bar = view
+            .mode
+            .plan()
+            .is_some_and(|plan| plan.bar_of(id).is_some());
+        has_shape && !is_in_bar && !index.excludes(id)
+    };
+    let told = view.told.iter().copied();
+    told.filter(|id| (first..end).contains(id))
+        .filter(is_drawable)
+        .collect()
+}

@@ -1,0 +1,192 @@
+//! The areas that marks, lines and texts cover, and an index that finds those which overlap.
+
+use crate::scene::geometry::Orientation;
+use crate::scene::geometry::{centre, direction, distance, lerp};
+use crate::scene::{Point, Rect};
+use std::ops::RangeInclusive;
+
+/// The length of a bucket along the time axis: a few marks or lines of text.
+const BUCKET_PX: f32 = 32.0;
+/// Everything beyond shares the last bucket, which bounds the memory for an absurd position.
+const BUCKETS_MAX: usize = 100_000;
+
+/// A rectangle at any angle, or a disc.
+#[derive(Clone, Copy, Debug)]
+pub struct Footprint {
+    pub(crate) centre: Point,
+    /// The unit vector along its width.
+    pub(crate) along: Point,
+    /// Half its width and height.
+    pub(crate) half: Point,
+    is_disc: bool,
+}
+
+fn dot(a: Point, b: Point) -> f32 {
+    a.0 * b.0 + a.1 * b.1
+}
+
+impl Footprint {
+    pub(crate) fn rotated(centre: Point, along: Point, width: f32, height: f32) -> Footprint {
+        Footprint {
+            centre,
+            along,
+            half: (width / 2.0, height / 2.0),
+            is_disc: false,
+        }
+    }
+
+    pub fn of_rect(rect: Rect) -> Footprint {
+        Footprint::rotated(centre(rect), (1.0, 0.0), rect.w, rect.h)
+    }
+
+    pub fn of_segment(from: Point, to: Point, width: f32) -> Footprint {
+        let middle = lerp(from, to, 0.5);
+        Footprint::rotated(middle, direction(from, to), distance(from, to), width)
+    }
+
+    pub fn disc(centre: Point, radius: f32) -> Footprint {
+        Footprint {
+            is_disc: true,
+            ..Footprint::rotated(centre, (1.0, 0.0), 2.0 * radius, 2.0 * radius)
+        }
+    }
+
+    /// The footprint with more room at its ends, and at its sides. A disc grows by the latter.
+    pub(crate) fn padded(self, along: f32, across: f32) -> Footprint {
+        let along = if self.is_disc { across } else { along };
+        Footprint {
+            half: (self.half.0 + along, self.half.1 + across),
+            ..self
+        }
+    }
+
+    fn across(&self) -> Point {
+        (-self.along.1, self.along.0)
+    }
+
+    /// How far it extends from its centre in a direction.
+    fn reach(&self, axis: Point) -> f32 {
+        self.half.0 * dot(self.along, axis).abs() + self.half.1 * dot(self.across(), axis).abs()
+    }
+
+    /// The smallest upright rectangle around it.
+    pub(crate) fn bounds(&self) -> Rect {
+        let width = 2.0 * self.reach((1.0, 0.0));
+        let height = 2.0 * self.reach((0.0, 1.0));
+        Rect::around(self.centre, width, height)
+    }
+
+    /// 0 for a point inside.
+    pub(crate) fn distance_to(&self, point: Point) -> f32 {
+        if self.is_disc {
+            return (distance(self.centre, point) - self.half.0).max(0.0);
+        }
+        let offset = (point.0 - self.centre.0, point.1 - self.centre.1);
+        let beyond_end = (dot(offset, self.along).abs() - self.half.0).max(0.0);
+        let beyond_side = (dot(offset, self.across()).abs() - self.half.1).max(0.0);
+        distance((0.0, 0.0), (beyond_end, beyond_side))
+    }
+
+    pub fn overlaps(&self, other: &Footprint) -> bool {
+        if self.is_disc {
+            return other.distance_to(self.centre) < self.half.0;
+        }
+        if other.is_disc {
+            return other.overlaps(self);
+        }
+        // Two rectangles are apart exactly if the direction of one of their edges separates them.
+        let offset = (
+            other.centre.0 - self.centre.0,
+            other.centre.1 - self.centre.1,
+        );
+        [self.along, self.across(), other.along, other.across()]
+            .into_iter()
+            .all(|axis| dot(offset, axis).abs() < self.reach(axis) + other.reach(axis))
+    }
+}
+
+/// A footprint with its value.
+struct Entry<T> {
+    footprint: Footprint,
+    /// Comparing these is much cheaper, and rules out most entries.
+    bounds: Rect,
+    first_bucket: usize,
+    value: T,
+}
+
+/// Footprints with a value each, in buckets along the time axis.
+pub struct FootprintIndex<T> {
+    orientation: Orientation,
+    entries: Vec<Entry<T>>,
+    buckets: Vec<Vec<usize>>,
+}
+
+impl<T: Copy> FootprintIndex<T> {
+    pub fn new(orientation: Orientation) -> FootprintIndex<T> {
+        FootprintIndex {
+            orientation,
+            entries: Vec::new(),
+            buckets: Vec::new(),
+        }
+    }
+
+    fn buckets_of(&self, footprint: &Footprint) -> RangeInclusive<usize> {
+        let axis = match self.orientation {
+            Orientation::Right => (1.0, 0.0),
+            Orientation::Down => (0.0, 1.0),
+        };
+        let middle = dot(footprint.centre, axis);
+        let reach = footprint.reach(axis);
+        let bucket = |at: f32| ((at / BUCKET_PX) as usize).min(BUCKETS_MAX);
+        bucket(middle - reach)..=bucket(middle + reach)
+    }
+
+    pub fn insert(&mut self, footprint: Footprint, value: T) {
+        let buckets = self.buckets_of(&footprint);
+        if self.buckets.len() <= *buckets.end() {
+            self.buckets.resize(buckets.end() + 1, Vec::new());
+        }
+        for bucket in buckets.clone() {
+            self.buckets[bucket].push(self.entries.len());
+        }
+        self.entries.push(Entry {
+            footprint,
+            bounds: footprint.bounds(),
+            first_bucket: *buckets.start(),
+            value,
+        });
+    }
+
+    /// Calls `visit` once for each entry that overlaps a footprint.
+    pub fn visit_overlapping(&self, footprint: &Footprint, mut visit: impl FnMut(&Footprint, T)) {
+        self.any_overlapping(footprint, |other, value| {
+            visit(other, value);
+            false
+        });
+    }
+
+    /// Whether `is_wanted` accepts an entry that overlaps a footprint.
+    pub(crate) fn any_overlapping(
+        &self,
+        footprint: &Footprint,
+        mut is_wanted: impl FnMut(&Footprint, T) -> bool,
+    ) -> bool {
+        let buckets = self.buckets_of(footprint);
+        let start = *buckets.start();
+        let bounds = footprint.bounds();
+        for bucket in buckets.take_while(|bucket| *bucket < self.buckets.len()) {
+            for &entry in &self.buckets[bucket] {
+                let entry = &self.entries[entry];
+                // An entry counts in the first bucket that it shares with the footprint.
+                if entry.bounds.overlaps(&bounds)
+                    && bucket == start.max(entry.first_bucket)
+                    && entry.footprint.overlaps(footprint)
+                    && is_wanted(&entry.footprint, entry.value)
+                {
+                    return true;
+                }
+            }
+        }
+        false
+    }
+}

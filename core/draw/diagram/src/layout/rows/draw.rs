@@ -1,0 +1,651 @@
+//! Turns a placement and its labels into shapes.
+
+use super::columns::NUMBER_RADIUS;
+use super::graph::{BAR_HEIGHT, Band, CHIP_HEIGHT, DOT_RADIUS, NodeKind};
+use super::labels::{BAND_WIDTH, Label, Labels, Subject, TAG_LINE_PX};
+use super::placement::Placement;
+use super::steps::Paragraph;
+use super::{Body, StepLettering, VerticalLayout};
+use crate::layout::legend::DiagramNote;
+use crate::layout::painter::{ArrowLine, Font, MarkSpot, Painter};
+use crate::layout::screen_rows::{LaneHeading, StepRow};
+use crate::layout::wording::state_of;
+use crate::scene::geometry::Orientation;
+use crate::scene::marks::{outline_points, rounded_rect};
+use crate::scene::theme::ColourRole;
+use crate::scene::{LabelHitbox, NameHitbox, Point, Rect, Shape, ShapeOwner};
+use crate::select::drawing::{DrawnSymbols, Mark, MarkBar};
+use lightcone_trace::hints::{BandShape, Hue, Stroke};
+use lightcone_trace::{RecordId, RecordKind};
+use std::collections::BTreeMap;
+use std::collections::BTreeSet;
+
+/// At this distance between lanes, the painter draws marks at their full size.
+const FULL_SIZE_SPACING: f32 = 100.0;
+const BAR_DOT_RADIUS: f32 = 3.0;
+/// From the middle of a line of text to its baseline, as a share of the font's size.
+const BASELINE: f32 = 0.3;
+
+pub(super) fn draw(
+    layout: &VerticalLayout,
+    placement: &Placement,
+    labels: &Labels,
+    lettering: StepLettering,
+) -> Body {
+    let columns = &layout.columns;
+    let size = (layout.content.view.width, placement.bottom() + 3.0);
+    let plot = Rect {
+        x: 0.0,
+        y: columns.top,
+        w: columns.lanes_right,
+        h: placement.bottom() - columns.top,
+    };
+    let clip = Rect { w: size.0, ..plot };
+    // The painter would transpose a vertical scene, so it gets the final coordinates as if time ran
+    // to the right.
+    let painter = Painter::new(size, plot, clip, columns.xs.clone(), FULL_SIZE_SPACING);
+    let mut artist = Artist {
+        layout,
+        placement,
+        labels,
+        painter,
+    };
+    artist.draw_headings();
+    artist.draw_background();
+    artist.draw_arrows();
+    artist.draw_marks();
+    artist.draw_labels();
+    let steps = Vec::from_iter((0..layout.rows.len()).filter_map(|row| artist.step_row(row)));
+    for step in &steps {
+        if lettering == StepLettering::Drawn {
+            artist.write_step(step);
+        }
+        if layout.content.mark_of(step.event).is_none() {
+            artist.locate_step(step.event, step.number_at);
+        }
+    }
+    artist.describe();
+
+    let mut scene = artist.painter.finish();
+    scene.orientation = Orientation::Down;
+    scene.millimetres = layout.content.view.millimetres;
+    scene.named = labels.needed;
+    scene.clockless = labels.missing_clocks;
+    Body {
+        scene,
+        row_edges: placement.row_edges.clone(),
+        steps,
+        lanes: layout.lane_headings(),
+    }
+}
+
+impl VerticalLayout<'_> {
+    fn lane_headings(&self) -> Vec<LaneHeading> {
+        let lanes = &self.content.lanes;
+        let mut headings = Vec::new();
+        for (position, lane) in lanes.all.iter().enumerate() {
+            if lane.is_continuation {
+                continue;
+            }
+            let tracks = lanes.tracks_from(position);
+            let xs = &self.columns.xs[tracks.clone()];
+            let labels = lanes.all[tracks].iter().zip(xs);
+            headings.push(LaneHeading {
+                node: lane.node,
+                x: f32::midpoint(xs[0], xs[xs.len() - 1]),
+                name: lane.name.clone(),
+                is_group: lane.is_group,
+                toggles_group: lane.is_group || lane.leads_open_group,
+                tracks: labels
+                    .filter_map(|(lane, &x)| Some((x, lane.track.as_ref()?.label.to_string())))
+                    .filter(|(_, label)| !label.is_empty())
+                    .collect(),
+            });
+        }
+        headings
+    }
+
+    /// Whether a row's step is about a violation. An author may leave out those that follow from
+    /// the first.
+    pub(super) fn tells_violation(&self, row: usize, violation: RecordId) -> bool {
+        let story = &self.paper.story;
+        let row = &self.rows[row];
+        let step = story.step_at(violation).map(|step| &story.steps[step]);
+        let is_cited =
+            step.is_some_and(|step| Some(step.first) == row.event && step.cites(violation));
+        row.event == Some(violation) || (is_cited && !row.is_authored)
+    }
+}
+
+fn band_fill(band: &Band) -> ColourRole {
+    match band.hint.shape {
+        // Marks stay visible on it, so it cannot be dark.
+        BandShape::Solid => ColourRole::tint(Hue::Black),
+        _ => ColourRole::tint(band.hint.hue),
+    }
+}
+
+struct Artist<'a> {
+    layout: &'a VerticalLayout<'a>,
+    placement: &'a Placement,
+    labels: &'a Labels,
+    painter: Painter,
+}
+
+impl<'a> Artist<'a> {
+    fn draw_headings(&mut self) {
+        let VerticalLayout {
+            columns, content, ..
+        } = self.layout;
+        for heading in &columns.headings {
+            let shape = heading.font.shape(heading.at, heading.text.clone());
+            self.painter.add_unclipped(shape, heading.font.ink, 1.0);
+            if let Some(position) = heading.named_lane {
+                let lane = &content.lanes.all[position];
+                let middle = (heading.at.0, heading.at.1 - BASELINE * heading.font.size);
+                // The name covers all tracks, since an outer one may be nearer to the next lane.
+                let xs = &columns.xs[content.lanes.tracks_from(position)];
+                let tracks_width = xs[xs.len() - 1] - xs[0] + 2.0 * BAR_DOT_RADIUS;
+                let width = heading.font.width(&heading.text).max(tracks_width);
+                self.painter.scene.names.push(NameHitbox {
+                    node: lane.node,
+                    rect: Rect::around(middle, width, heading.font.size),
+                    shortened: heading.text != lane.name,
+                    toggles_group: false,
+                });
+            }
+        }
+        for y in [columns.top - 0.5, self.placement.bottom() + 0.5] {
+            let rule = Shape::Line {
+                from: (0.0, y),
+                to: (content.view.width, y),
+                width: 0.7,
+                dash: None,
+            };
+            self.painter.add_unclipped(rule, ColourRole::Muted, 1.0);
+        }
+        let x_of = |node: usize| {
+            content
+                .lanes
+                .of_node(node as _)
+                .map_or(-1_000.0, |lane| columns.xs[lane])
+        };
+        self.painter.scene.lanes = (0..content.run.names().len()).map(x_of).collect();
+    }
+
+    fn draw_background(&mut self) {
+        let VerticalLayout {
+            columns,
+            content,
+            graph,
+            ..
+        } = self.layout;
+        self.draw_partitions();
+        let edges = &self.placement.row_edges;
+        for &y in &edges[1..edges.len() - 1] {
+            let ends = [(0.0, y), (content.view.width, y)];
+            self.painter.line(ends, 0.7, None, ColourRole::Lane, 0.3);
+        }
+        for &x in &columns.xs {
+            let ends = [(x, columns.top), (x, self.placement.bottom())];
+            self.painter.line(ends, 1.3, None, ColourRole::Lane, 0.55);
+        }
+        // An idle band goes unless its state is named somewhere.
+        let mut named = BTreeSet::new();
+        for label in &self.labels.placed {
+            if let Subject::Tag(band) = label.subject {
+                named.insert(state_of(&graph.bands[band].hint));
+            }
+        }
+        for band in &graph.bands {
+            let is_plain = band.hint.hue == Hue::Grey && band.hint.shape == BandShape::Plain;
+            if !is_plain || band.needs_tag() || named.contains(&state_of(&band.hint)) {
+                self.draw_band(band);
+            }
+        }
+        self.draw_folds();
+        for &[start, bend, number] in &self.labels.leaders {
+            for ends in [[start, bend], [bend, number]] {
+                self.painter
+                    .line(ends, 1.0, Some((1.2, 2.4)), ColourRole::Bad, 1.0);
+            }
+        }
+        for (position, cut) in graph.cuts.iter().enumerate() {
+            for ends in self.layout.cut_lines(self.placement, position) {
+                self.painter.line(ends, 1.8, Some((5.0, 3.0)), cut.ink, 0.9);
+            }
+        }
+        self.draw_causal_path();
+    }
+
+    /// Underlays the arrows and the lanes that lead from one selected event to the other.
+    fn draw_causal_path(&mut self) {
+        let VerticalLayout { graph, content, .. } = self.layout;
+        let path = content.view.causal_path(content.trace);
+        let drawn = path.into_iter().filter(|&id| content.mark_of(id).is_some());
+        let nodes = Vec::from_iter(drawn.filter_map(|id| graph.node_near(content, id)));
+        for &[from, to] in nodes.array_windows() {
+            let mut incoming = graph.nodes[to].incoming.iter();
+            let points = match incoming.find(|&&link| graph.links[link].tail == from) {
+                Some(&link) => self.placement.paths[link].clone(),
+                None => [from, to]
+                    .map(|node| (graph.nodes[node].x, self.placement.ys[node]))
+                    .to_vec(),
+            };
+            for &ends in points.array_windows() {
+                self.painter.underlay_path(ends);
+            }
+        }
+    }
+
+    fn draw_partitions(&mut self) {
+        for (side, span) in &self.layout.graph.sides {
+            let [top, bottom] = self.layout.span_ys(self.placement, *span);
+            let [left, right] = self.layout.columns.edges_of(side);
+            let area = Rect {
+                x: left,
+                y: top,
+                w: right - left,
+                h: bottom - top,
+            };
+            self.painter.shade_side(area);
+            self.painter.outline_side(area, side.number);
+        }
+    }
+
+    fn draw_band(&mut self, band: &Band) {
+        let [top, bottom] = self.layout.span_ys(self.placement, band.span);
+        let x = self.layout.columns.xs[band.lane];
+        // A gap shows where one state follows another of the same colour.
+        let height = (bottom - top - 1.4).max(1.0);
+        let rect = Rect::around((x, f32::midpoint(top, bottom)), BAND_WIDTH, height);
+        self.painter
+            .add(rounded_rect(rect, 2.5), band_fill(band), 1.0);
+        if band.hint.shape == BandShape::Dashed {
+            for x in [rect.x, rect.right()] {
+                let ends = [(x, rect.y), (x, rect.bottom())];
+                self.painter.line(
+                    ends,
+                    0.9,
+                    Some((4.0, 3.0)),
+                    ColourRole::ink(band.hint.hue),
+                    0.7,
+                );
+            }
+        }
+    }
+
+    /// A folded stretch is a strip that interrupts all lanes, so that it does not look like a bar.
+    fn draw_folds(&mut self) {
+        for (node, &y) in self.layout.graph.nodes.iter().zip(&self.placement.ys) {
+            if let (NodeKind::Fold(_), Some(strip)) = (node.kind, node.footprint(0.0, y)) {
+                let area = strip.bounds();
+                self.painter
+                    .add(Shape::Fill(area), ColourRole::tint(Hue::Grey), 1.0);
+                for y in [area.y, area.bottom()] {
+                    let ends = [(area.x, y), (area.right(), y)];
+                    self.painter
+                        .line(ends, 0.8, Some((2.0, 3.0)), ColourRole::Muted, 1.0);
+                }
+                self.painter.add_hitbox(node.key.0, (node.x, y), true);
+            }
+        }
+    }
+
+    fn draw_arrows(&mut self) {
+        let links = self.layout.graph.links.iter().zip(&self.placement.paths);
+        let mut links = Vec::from_iter(links);
+        links.sort_by_key(|(link, _)| link.line.stroke != Stroke::Faint);
+        for (link, path) in links {
+            let mut line = ArrowLine {
+                bends: path[1..path.len() - 1].to_vec(),
+                ..link.line.clone()
+            };
+            line.hitbox.from = path[0];
+            line.hitbox.to = path[path.len() - 1];
+            self.painter.draw_arrow(&line);
+            for (node, at) in [(link.tail, line.hitbox.from), (link.head, line.hitbox.to)] {
+                if self.layout.graph.nodes[node].kind == NodeKind::Dot {
+                    self.painter
+                        .add(Shape::Disc { at, r: DOT_RADIUS }, line.ink, 1.0);
+                }
+            }
+        }
+    }
+
+    fn draw_marks(&mut self) {
+        let VerticalLayout { graph, content, .. } = self.layout;
+        let mut clocks = BTreeMap::new();
+        for label in &self.labels.placed {
+            if let Subject::Clock(node) = label.subject {
+                clocks.insert(node, label.area.bounds());
+            }
+        }
+        let offending = content.offending_records();
+        for (position, node) in graph.nodes.iter().enumerate() {
+            let NodeKind::Mark(mark) = node.kind else {
+                continue;
+            };
+            let mark = &content.marks[mark];
+            let at = (node.x, self.placement.ys[position]);
+            let mut spot = MarkSpot::new(mark.kind, mark.lane, at, ColourRole::ink(mark.hue));
+            spot.at.0 += self.placement.offsets[position];
+            spot.is_faint = mark.is_faint;
+            spot.alpha = content.alpha_of(mark.id);
+            if mark.bar.is_none() {
+                spot.chip.clone_from(&mark.chip);
+            }
+            spot.chip_height = CHIP_HEIGHT;
+
+            // A pinned record gets a group of its own in an SVG file, even if it shares the mark.
+            for &id in mark.shared.iter().filter(|id| content.is_pinned(**id)) {
+                self.painter.owner = Some(ShapeOwner::Event(id));
+                self.painter.draw_anchor(at);
+            }
+            self.painter.owner = Some(ShapeOwner::Event(mark.id));
+            if mark.bar.is_some() {
+                self.draw_bar(mark, at.1);
+            } else {
+                self.painter.draw_mark(&spot);
+            }
+            let represents = |id: RecordId| id == mark.id || mark.shared.contains(&id);
+            self.painter
+                .draw_rings(&spot, content.emphasis(&offending, &represents));
+            if let (Some(clock), Some(rect)) = (&mark.clock, clocks.get(&position)) {
+                // The lane would strike through the digits.
+                if self.layout.columns.lanes_under(rect.x, rect.right()) > 0 {
+                    let owner = self.painter.owner.take();
+                    self.painter
+                        .add(Shape::Fill(*rect), ColourRole::Paper, 0.85);
+                    let items = &mut self.painter.scene.items;
+                    let group = items
+                        .iter()
+                        .rev()
+                        .skip(1)
+                        .take_while(|item| item.part == owner)
+                        .count();
+                    let start = items.len() - group - 1;
+                    items[start..].rotate_right(1);
+                    self.painter.owner = owner;
+                }
+                self.painter.write_clock(*rect, clock, 1.0);
+            }
+            self.painter.owner = None;
+
+            if spot.chip.is_some() {
+                let area = self.painter.spot_rect(&spot);
+                self.painter.scene.ballots.push((area, mark.id));
+            }
+            self.painter.add_hitbox(mark.id, at, false);
+            for &id in &mark.shared {
+                self.painter.add_hitbox(id, at, true);
+            }
+        }
+    }
+
+    /// A closed round, with a dot for the process that led it, and a ring for each other one.
+    fn draw_bar(&mut self, mark: &Mark, y: f32) {
+        let Some(MarkBar {
+            lanes: members,
+            initiator,
+            hue,
+        }) = &mark.bar
+        else {
+            return;
+        };
+        let xs = &self.layout.columns.xs;
+        let left = xs[members[0]];
+        let right = xs[members[members.len() - 1]];
+        let area = Rect::around(
+            (f32::midpoint(left, right), y),
+            right - left + 18.0,
+            BAR_HEIGHT,
+        );
+        self.painter.add(
+            rounded_rect(area, BAR_HEIGHT / 2.0),
+            ColourRole::tint(*hue),
+            1.0,
+        );
+        let points = outline_points(area, BAR_HEIGHT / 2.0);
+        self.painter.add(
+            Shape::Path { points, width: 1.1 },
+            ColourRole::ink(*hue),
+            1.0,
+        );
+        for &lane in members {
+            let at = (xs[lane], y);
+            let r = BAR_DOT_RADIUS;
+            let shape = if Some(lane) == *initiator {
+                Shape::Disc { at, r: r + 0.6 }
+            } else {
+                Shape::Ring {
+                    at,
+                    r,
+                    width: 1.2,
+                    filled: true,
+                }
+            };
+            self.painter.add(shape, ColourRole::ink(*hue), 1.0);
+        }
+        self.painter.scene.ballots.push((area, mark.id));
+    }
+
+    fn draw_labels(&mut self) {
+        let VerticalLayout { graph, columns, .. } = self.layout;
+        for label in &self.labels.placed {
+            match label.subject {
+                Subject::Tag(band) => {
+                    // The tag reaches its band, even if its text stands at the side.
+                    let band = &graph.bands[band];
+                    let text = label.area.bounds();
+                    let left = text.x.min(columns.xs[band.lane]);
+                    let right = text.right().max(columns.xs[band.lane]);
+                    let rect = Rect {
+                        x: left,
+                        w: right - left,
+                        ..text
+                    };
+                    self.add_to_background(rounded_rect(rect, 3.0), band_fill(band));
+                }
+                Subject::Arrow(link) => {
+                    let hitbox = graph.links[link].line.hitbox;
+                    let area = label.area;
+                    let end = |side: f32| {
+                        let reach = side * area.half.0;
+                        (
+                            area.centre.0 + reach * area.along.0,
+                            area.centre.1 + reach * area.along.1,
+                        )
+                    };
+                    self.painter.scene.labels.push(LabelHitbox {
+                        of: (hitbox.message, hitbox.copy),
+                        line: (end(-1.0), end(1.0)),
+                        half: area.half.1,
+                    });
+                }
+                Subject::Clock(_) | Subject::Note(_) | Subject::Other => {}
+            }
+            self.write_label(label);
+        }
+    }
+
+    /// Adds a shape behind all arrows and marks.
+    fn add_to_background(&mut self, shape: Shape, ink: ColourRole) {
+        self.painter.add(shape, ink, 1.0);
+        let items = &mut self.painter.scene.items;
+        let first = items
+            .iter()
+            .position(|item| item.part.is_some())
+            .unwrap_or(items.len() - 1);
+        items[first..].rotate_right(1);
+    }
+
+    fn write_label(&mut self, label: &Label) {
+        let Label { area, font, .. } = label;
+        let is_upright = area.along == (1.0, 0.0);
+        for (number, line) in label.lines.iter().enumerate() {
+            let from_middle = number as f32 - (label.lines.len() - 1) as f32 / 2.0;
+            let down = from_middle * TAG_LINE_PX + BASELINE * font.size;
+            let at = (
+                area.centre.0 - down * area.along.1,
+                area.centre.1 + down * area.along.0,
+            );
+            let along = (!is_upright).then_some(area.along);
+            let shape = font.centred().shape_along(at, along, line.clone());
+            self.painter.add(shape, font.ink, 1.0);
+        }
+    }
+
+    /// The number, the time and the sentences of a row. `None` if it has no step.
+    fn step_row(&self, position: usize) -> Option<StepRow> {
+        let VerticalLayout {
+            columns,
+            content,
+            rows,
+            ..
+        } = self.layout;
+        if !content.view.excerpt.numbered {
+            return None;
+        }
+        let row = &rows[position];
+        let event = row.event?;
+        let [top, bottom] = [position, position + 1].map(|edge| self.placement.row_edges[edge]);
+        let lines = self.arrange_text(position);
+        let first_y = lines
+            .first()
+            .map_or(top + columns.text.first_line, |(y, _)| *y);
+        let line = |(number, (y, text)): (usize, (f32, &str))| {
+            let indent = if number == 0 { row.indent } else { 0.0 };
+            ((columns.text_left + indent, y), text.to_string())
+        };
+        let is_violation = |&id: &RecordId| self.layout.tells_violation(position, id);
+        Some(StepRow {
+            event,
+            first: row.first,
+            number: position + 1,
+            top,
+            bottom,
+            is_violation: content.index.violations().iter().any(is_violation),
+            number_at: (columns.lanes_right + NUMBER_RADIUS + 3.0, first_y),
+            time: ((columns.text_left, first_y), row.time.clone()),
+            lines: lines.into_iter().enumerate().map(line).collect(),
+        })
+    }
+
+    fn write_step(&mut self, step: &StepRow) {
+        let style = self.layout.columns.text;
+        let ink = match step.is_violation {
+            true => ColourRole::Bad,
+            false => ColourRole::Text,
+        };
+        let radius = NUMBER_RADIUS.min(style.first_line - 1.0);
+        self.painter
+            .draw_number(step.number_at, radius, step.number, ink);
+        self.write_line(step.time.0, &step.time.1, Font::MUTED);
+        for (at, text) in &step.lines {
+            self.write_line(*at, text, style.font);
+        }
+    }
+
+    /// Gives the event of a step without a mark a group in an SVG file, among the nodes of its
+    /// time.
+    fn locate_step(&mut self, event: RecordId, number: Point) {
+        let VerticalLayout { graph, content, .. } = self.layout;
+        let near = graph.node_near(content, event);
+        let y = near.map_or(self.placement.row_edges[0], |node| self.placement.ys[node]);
+        let later = graph.nodes.iter().zip(&self.placement.ys);
+        let at_us = content.trace.record(event).at_us;
+        let earlier = later.take_while(|(node, _)| node.at_us < at_us);
+        let earlier = earlier.filter(|(node, _)| node.has_time());
+        let at = (number.0, earlier.fold(y, |y, (_, other)| y.max(*other)));
+        self.painter.owner = Some(ShapeOwner::Event(event));
+        self.painter.draw_anchor(at);
+        self.painter.owner = None;
+        self.painter.add_hitbox(event, at, true);
+    }
+
+    fn write_line(&mut self, middle_left: Point, text: &str, font: Font) {
+        if !text.is_empty() {
+            let at = (middle_left.0, middle_left.1 + BASELINE * font.size);
+            self.painter.add(font.shape(at, text.into()), font.ink, 1.0);
+        }
+    }
+
+    /// The middle of each line of a row. Where there is room, a sentence moves down to its event.
+    fn arrange_text(&self, number: usize) -> Vec<(f32, &'a str)> {
+        let layout = self.layout;
+        let row = &layout.rows[number];
+        let style = layout.columns.text;
+        let top = self.placement.row_edges[number];
+        let bottom = self.placement.row_edges[number + 1];
+        let count = |paragraphs: &[Paragraph]| paragraphs.iter().map(|text| text.lines.len()).sum();
+        let paragraphs = if style.height_of(count(&row.spread)) <= bottom - top + 0.1 {
+            &row.spread
+        } else {
+            std::slice::from_ref(&row.compact)
+        };
+
+        // An author's row also has what precedes its event. That has not led to a fault or to a
+        // request.
+        let is_action = |id: RecordId| {
+            layout.content.index.changes().contains(&id)
+                || layout.content.trace.record(id).kind == RecordKind::Request
+        };
+        let first_may_move = row.is_authored && row.event.is_some_and(is_action);
+
+        let mut lines = Vec::new();
+        let mut y = top + style.first_line;
+        for (position, paragraph) in paragraphs.iter().enumerate() {
+            let lowest =
+                bottom - style.height_of(count(&paragraphs[position..])) + style.first_line;
+            let node = layout.graph.node_near(&layout.content, paragraph.record);
+            let wanted = node.map_or(y, |node| self.placement.ys[node]).min(lowest);
+            // A smaller step would only look like uneven leading.
+            if (position > 0 || first_may_move) && wanted > y + 6.0 {
+                y = wanted;
+            }
+            for line in &paragraph.lines {
+                lines.push((y, line.as_str()));
+                y += style.leading;
+            }
+        }
+        lines
+    }
+
+    /// Sets the legend and the note.
+    fn describe(&mut self) {
+        let VerticalLayout { graph, content, .. } = self.layout;
+        let marks = content.marks.iter().filter(|mark| mark.bar.is_none());
+        let lines = Vec::from_iter(graph.links.iter().map(|link| link.line.clone()));
+        self.painter.scene.legend = content.legend(&DrawnSymbols {
+            kinds: marks.map(|mark| mark.kind).collect(),
+            lines: &lines,
+            bands: graph.bands.iter().map(|band| &*band.hint).collect(),
+        });
+
+        let mut remarks = Vec::new();
+        if !content.run.scenario().setup.is_always_holding() {
+            remarks.push("Not to scale.".into());
+        }
+        if content.marks.iter().any(|mark| mark.bar.is_some()) {
+            remarks.push("Bar: a round of messages, led by the filled dot.".into());
+        }
+        if lines.iter().any(|line| line.hitbox.in_flight) {
+            remarks.push("Arrows that end between lanes have not been received.".into());
+        }
+
+        remarks.extend(content.explain_group());
+        if !graph.sides.is_empty() {
+            remarks.extend(content.explain_sides());
+        }
+        let cuts = content.index.hints.cuts().iter();
+        remarks.extend(cuts.filter_map(|cut| cut.error.clone()));
+        if let Some(rule) = content.view.excerpt.eventual_violation {
+            let name = content.run.scenario().lab.spec().plain_name(rule);
+            remarks.push(format!("The rule “{name}” is violated in the end."));
+        }
+        remarks.extend(content.remarks_on_marks(self.labels.missing_clocks));
+        let hidden = content.hidden_things();
+        self.painter.scene.note = DiagramNote { remarks, hidden };
+    }
+}

@@ -1,0 +1,121 @@
+//! Finds the arrows of a view: which messages and frames have ended, and on which lanes.
+
+use super::{Content, Transmission};
+use crate::index::message_kinds::LINK_LAYER;
+use crate::index::{Arrow, arrow_ending_at};
+use lightcone_base::sort::set_of;
+use lightcone_trace::hints::{Hue, MessageHint};
+use lightcone_trace::{NONE, NodeId, RecordId};
+use std::rc::Rc;
+
+impl Content<'_> {
+    fn arrows_in_range(&self) -> Vec<Arrow> {
+        // Search up to the records on either side of the range, so that arrows which only pass
+        // through are found too.
+        let from_us = self.time_before().map_or(0, |us| us + 1);
+        let to_us = self
+            .time_of(self.records.end)
+            .map_or(u64::MAX, |us| us.saturating_sub(1));
+        let from_us = from_us.min(self.time_of(self.records.start).unwrap_or(u64::MAX));
+
+        let Some(candidates) = self.candidates else {
+            return self.index.arrows_between(from_us, to_us).copied().collect();
+        };
+
+        // Only a candidate, an addition or a record of the tail can end an arrow. An arrow may end
+        // after the range, as long as it was sent in time.
+        let is_other = |id: &RecordId| candidates.binary_search(id).is_err();
+        let later = &candidates[candidates.partition_point(|id| *id < self.records.start)..];
+        let known = later
+            .iter()
+            .copied()
+            .take_while(|id| *id < self.trace.len());
+        let mut others = set_of(self.additions.iter().copied());
+        if let Some(tail_us) = self.tail_start_us() {
+            others.extend(self.trace.first_at(tail_us)..self.trace.len());
+        }
+        known
+            .chain(others.into_iter().filter(is_other))
+            .filter_map(|id| arrow_ending_at(self.trace, id, self.trace.record(id)))
+            .filter(|(sent_us, _)| *sent_us <= to_us)
+            .map(|(_, arrow)| arrow)
+            .collect()
+    }
+
+    pub(super) fn select_arrows(&mut self) {
+        let index = self.index;
+        let frame_hint = Rc::new(MessageHint::new(Hue::Grey).saying(&[]).faint());
+        for arrow in self.arrows_in_range() {
+            if index.excludes(arrow.origin) || index.excludes(arrow.end) {
+                continue;
+            }
+
+            let hint = if arrow.link {
+                self.shows_frame(arrow).then_some(&frame_hint)
+            } else if self.admit(self.message_visibility(arrow.message)) {
+                index.hints.message(arrow.message)
+            } else {
+                None
+            };
+            let Some(hint) = hint else { continue };
+            let Some(lanes) = self.lanes_of(arrow) else {
+                continue;
+            };
+
+            let hint = if self.ends_minor_arrow(arrow.end) {
+                Rc::new(MessageHint::clone(hint).faint())
+            } else {
+                Rc::clone(hint)
+            };
+            let start = self.start_of(arrow);
+            self.arrows.push(Transmission {
+                arrow,
+                start,
+                arrival: self.partition_passed_by(arrow, start),
+                lanes,
+                hint,
+            });
+        }
+    }
+
+    /// Whether a link-layer frame is drawn. Pinned frames and evidence always are.
+    fn shows_frame(&self, arrow: Arrow) -> bool {
+        let is_evidence = self.view.evidence.contains(&arrow.message)
+            && self.trace.message(arrow.message).send == arrow.origin;
+        is_evidence || self.is_pinned(arrow.end) || !self.view.hidden.contains(&LINK_LAYER)
+    }
+
+    fn receiver_of(&self, arrow: Arrow) -> Option<NodeId> {
+        if arrow.message == NONE {
+            return self.run.link_peer(arrow.origin);
+        }
+        if arrow.link
+            && let Some(node) = self.trace.record(arrow.end).node_id()
+        {
+            return Some(node);
+        }
+        Some(self.trace.message(arrow.message).to)
+    }
+
+    /// The lanes on which an arrow starts and ends. `None` if either process has no lane.
+    fn lanes_of(&self, arrow: Arrow) -> Option<[usize; 2]> {
+        let from = self.lanes.of_node(self.trace.record(arrow.origin).node)?;
+        let to = self.lanes.of_node(self.receiver_of(arrow)?)?;
+
+        // An end with a mark goes to that mark's track, which need not be the lane's first.
+        let track = |id, lane| self.mark_of(id).map_or(lane, |mark| self.marks[mark].lane);
+        Some([track(arrow.origin, from), track(arrow.end, to)])
+    }
+
+    /// See [`Transmission::start`].
+    fn start_of(&self, arrow: Arrow) -> RecordId {
+        let tells_story = self.view.folded
+            && self.view.axis == crate::index::axis::Axis::Story
+            && self.view.cut.is_none();
+        if !tells_story {
+            return arrow.origin;
+        }
+        let retransmission = self.index.retransmissions.of_arrival(arrow.end);
+        retransmission.unwrap_or(arrow.origin)
+    }
+}
