@@ -13,9 +13,9 @@ use lightcone_base::json::millis_text;
 use lightcone_diagram::scene::theme::Theme;
 use lightcone_diagram::write::svg;
 use lightcone_diagram::{
-    Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
-    FigureRequest, FigureSize, OmittedTexts, Orientation, RecordFilter, ResolvedSteps, RunFigure,
-    fit_story_figure, is_dense,
+    Axis, Caption, Choices, DetailLevel, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
+    FigureSize, OmittedTexts, Orientation, RecordFilter, ResolvedSteps, RunFigure, fit_figure,
+    is_dense,
 };
 use lightcone_engine::story::Story;
 use lightcone_engine::{Run, run};
@@ -53,12 +53,12 @@ const PRESETS: [Preset; 4] = [
     Preset::Standard(FigurePreset::Slide),
 ];
 
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Detail {
-    Overview,
-    Summary,
-    All,
-}
+const DETAILS: [DetailLevel; 4] = [
+    DetailLevel::Overview,
+    DetailLevel::Steps,
+    DetailLevel::Summary,
+    DetailLevel::EveryEvent,
+];
 
 /// A text around a figure.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -115,10 +115,10 @@ pub(crate) struct Options {
     /// Clocks to show beside the events [default: depends on the lab]
     #[arg(long, value_parser = clock_labels(), help_heading = "Appearance")]
     labels: Option<ClockLabels>,
-    /// A summary hides bookkeeping; an overview has a row for each step [default: all, or what
-    /// fits a --preset or rows]
-    #[arg(long, value_parser = one_of(["overview", "summary", "all"], [Detail::Overview, Detail::Summary, Detail::All]), help_heading = "Appearance")]
-    detail: Option<Detail>,
+    /// A summary hides bookkeeping; steps has only what they tell; an overview draws rounds as bars
+    /// [default: all, or with a --preset what the page shows]
+    #[arg(long, value_parser = one_of(["overview", "steps", "summary", "all"], DETAILS), help_heading = "Appearance")]
+    detail: Option<DetailLevel>,
     /// Draw these steps of an overview with all their arrows, such as 2,5
     #[arg(long = "open", value_name = "STEPS", value_delimiter = ',', value_parser = number(1, u32::MAX.into()), help_heading = "Appearance")]
     open_steps: Vec<u64>,
@@ -178,6 +178,10 @@ impl Options {
         let story = Story::of(run);
         let records = ResolvedSteps::with_story(run, &story).records_of(run, &story, numbers);
         records.map(Some).context("--steps")
+    }
+
+    fn has_range(&self) -> bool {
+        self.from_us.is_some() || self.to_us.is_some()
     }
 
     fn png_scale(&self) -> f32 {
@@ -288,7 +292,7 @@ fn records_text(
     let has_level = options.detail.is_some() || options.preset.is_some();
     let text = if !has_level || !format.is_sequence_diagram() {
         format.write_records(run, &ids)
-    } else if options.detail == Some(Detail::All) {
+    } else if options.detail == Some(DetailLevel::EveryEvent) {
         format.write_records_with_steps(run, &ids)
     } else {
         // A text has no page to fit.
@@ -304,40 +308,35 @@ fn build_view(
     options: &Options,
     height_max_mm: f32,
 ) -> Result<DiagramView, Failure> {
-    let detail = detail_request(run, options)?;
-    let is_horizontal = options.orientation == Some(Orientation::Right);
-    let has_other_axis = options.axis.is_some_and(|axis| axis != Axis::Story);
-    if detail.level == DetailLevel::Overview && (is_horizontal || has_other_axis) {
-        warn("an overview is drawn as rows of steps, so --orientation and --axis have no effect");
+    let mut choices = choices(run, index, options)?;
+    let mut axis = options.axis;
+    let mut orientation = options.orientation;
+    if choices.detail == DetailLevel::Overview {
+        if orientation == Some(Orientation::Right) || axis.is_some_and(|axis| axis != Axis::Story) {
+            warn(
+                "an overview is drawn as rows of steps, so --orientation and --axis have no effect",
+            );
+        }
+        (axis, orientation) = (None, orientation.filter(|to| *to == Orientation::Down));
     }
-    let has_steps = options.step_records(run)?.is_some();
-    let has_only_order = run.scenario().setup.is_always_holding();
-    let is_summary = options.detail.map_or(
-        has_only_order || has_steps || options.preset.is_some() || !detail.open.is_empty(),
-        |detail| detail != Detail::All,
-    );
+
     // The timers of anysystem take seconds, and its messages milliseconds.
-    let is_anysystem = run
-        .scenario()
-        .lab
-        .spec()
-        .program
-        .is_some_and(|program| program.takes_any_request());
-    let is_compressed = options.preset.is_some() || is_summary || is_anysystem;
-    let axis = options.axis.unwrap_or(if is_compressed {
+    let program = run.scenario().lab.spec().program;
+    let is_anysystem = program.is_some_and(|program| program.takes_any_request());
+    let has_steps = options.step_records(run)?.is_some();
+    let is_story = options.preset.is_some() || choices.detail != DetailLevel::EveryEvent;
+    let axis = axis.unwrap_or(if is_story || is_anysystem {
         Axis::Story
     } else {
         Axis::Time
     });
-    let shows_steps = options.preset.is_some() || is_summary || has_steps;
-    if shows_steps {
-        ResolvedSteps::with_story(run, &Story::of(run))
-            .problems
-            .into_iter()
-            .for_each(warn);
+    choices.shows_steps = is_story || has_steps;
+    if choices.shows_steps {
+        let steps = ResolvedSteps::with_story(run, &Story::of(run));
+        steps.problems.into_iter().for_each(warn);
     }
-    let has_range = options.from_us.is_some() || options.to_us.is_some();
-    let range = if has_range || options.preset.is_none() && !has_steps {
+
+    let range = if options.has_range() || options.preset.is_none() && !has_steps {
         Some(requested_range(run, index, axis, options)?)
     } else {
         None
@@ -349,21 +348,21 @@ fn build_view(
     };
     let request = FigureRequest {
         size,
+        canvas: Some(canvas(run, index, options)),
+        axis,
         range,
         steps: options.steps,
-        may_skip: range.is_none(),
-        shows_steps,
         has_caption: options.caption,
-        orientation: options.orientation,
+        omitted: OmittedTexts {
+            title: options.without.contains(&Text::Title),
+            settings: options.without.contains(&Text::Settings),
+            sentences: options.without.contains(&Text::Sentences),
+            legend: options.without.contains(&Text::Legend),
+        },
+        orientation,
         height_max_mm,
     };
-    Ok(fit_story_figure(
-        run,
-        index,
-        base_view(run, index, axis, is_summary, options),
-        request,
-        &detail,
-    ))
+    Ok(fit_figure(run, index, &choices, request))
 }
 
 fn build_figure(run: &Run, index: &DiagramIndex, options: &Options) -> Result<RunFigure, Failure> {
@@ -384,7 +383,7 @@ fn build_figure(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Ru
              and --to-ms to zoom in",
         );
     } else if scene.clockless > 0 {
-        let noun = if view.labels == ClockLabels::None {
+        let noun = if view.selection.labels == ClockLabels::None {
             "name"
         } else {
             "clock"
@@ -401,31 +400,36 @@ fn build_figure(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Ru
     Ok(figure)
 }
 
-fn detail_request(run: &Run, options: &Options) -> Result<DetailRequest, Failure> {
-    let has_range = options.from_us.is_some() || options.to_us.is_some();
-    let level = match (options.detail, options.open_steps.is_empty()) {
-        (Some(Detail::Overview), _) | (None, false) => DetailLevel::Overview,
+/// The detail, the clocks and the open steps that the options ask for.
+fn choices(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Choices, Failure> {
+    let has_only_order = run.scenario().setup.is_always_holding();
+    let is_figure = has_only_order || options.steps.is_some() || options.preset.is_some();
+    let mut choices = Choices::of(run, index);
+    choices.detail = match (options.detail, options.open_steps.is_empty()) {
+        (Some(DetailLevel::Overview) | None, false) => DetailLevel::Overview,
         (Some(_), false) => {
-            bail!("--open: only an overview has closed steps; use --detail overview");
+            bail!("--open: only an overview has closed steps; use --detail overview")
         }
-        (None, true) if !has_range => DetailLevel::Automatic,
-        _ => DetailLevel::Summary,
+        (Some(detail), true) => detail,
+        (None, true) if !is_figure => DetailLevel::EveryEvent,
+        // A stretch of time may lie within a fold.
+        (None, true) if options.has_range() => DetailLevel::Summary,
+        (None, true) if options.steps.is_none() && options.preset.is_none() => DetailLevel::Summary,
+        (None, true) => DetailLevel::Automatic,
     };
-
-    // `--open` counts the steps of the figure from 1.
-    let mut steps = ResolvedSteps::with_story(run, &Story::of(run)).events;
-    steps.retain(|event| event.step.figure);
-    let mut open = Vec::new();
-    for &number in &options.open_steps {
-        let Some(step) = steps.get(number as usize - 1) else {
-            return Err(input_error(format!(
-                "--open: there is no step {number}; the figure has {}",
-                pluralize(steps.len() as u64, "step", "steps")
-            )));
-        };
-        open.push(step.id);
+    if choices.detail == DetailLevel::EveryEvent {
+        choices.labels = run.scenario().lab.spec().clocks;
     }
-    Ok(DetailRequest::new(level, open))
+    choices.labels = options.labels.unwrap_or(choices.labels);
+
+    if !options.open_steps.is_empty() {
+        let steps = ResolvedSteps::with_story(run, &Story::of(run));
+        for &number in &options.open_steps {
+            let position = steps.position_of(number as u32).context("--open")?;
+            choices.open.push(steps.events[position].id);
+        }
+    }
+    Ok(choices)
 }
 
 /// Parses `--story-of`: an event id (`333`), `request 12` or `key x`.
@@ -475,37 +479,13 @@ fn requested_range(
     ))
 }
 
-/// The size, the detail and the clocks that the options ask for.
-fn base_view(
-    run: &Run,
-    index: &DiagramIndex,
-    axis: Axis,
-    is_summary: bool,
-    options: &Options,
-) -> DiagramView {
-    let lanes = run.names().len()
-        - index
-            .filter()
-            .map_or(0, |filter| filter.excluded_lanes().len());
+/// The width and the height that a figure without a preset starts from.
+fn canvas(run: &Run, index: &DiagramIndex, options: &Options) -> (f32, f32) {
+    let excluded = index.filter().map(RecordFilter::excluded_lanes);
+    let lanes = run.names().len() - excluded.unwrap_or_default().len();
     let mut view = DiagramView::whole(options.width.unwrap_or(WIDTH_DEFAULT), lanes, 0.0, 1.0);
     if options.orientation == Some(Orientation::Down) {
         view = view.down(lanes);
     }
-    let clocks = if is_summary {
-        index.summary_clocks(run)
-    } else {
-        run.scenario().lab.spec().clocks
-    };
-    DiagramView {
-        axis,
-        folded: is_summary,
-        labels: options.labels.unwrap_or(clocks),
-        omitted: OmittedTexts {
-            title: options.without.contains(&Text::Title),
-            settings: options.without.contains(&Text::Settings),
-            sentences: options.without.contains(&Text::Sentences),
-            legend: options.without.contains(&Text::Legend),
-        },
-        ..view
-    }
+    (view.width, view.height)
 }

@@ -5,11 +5,10 @@ use super::{TestsFile, failing_run};
 use crate::child::{Child, Limits, Parent, Stop};
 use crate::terminal::{Context, Failure};
 use lightcone_base::format::capitalised;
+use lightcone_diagram::Choices;
 use lightcone_diagram::scene::theme::Theme;
 use lightcone_diagram::write::svg;
-use lightcone_diagram::{
-    Axis, DiagramIndex, DiagramView, FigureRequest, FigureSize, fit_figure, lay_out,
-};
+use lightcone_diagram::{DiagramIndex, FigureRequest, FigureSize, fit_figure, lay_out};
 use lightcone_grading::{InputError, TestReport, TestResult, TestRunner, TestStatus};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -238,16 +237,12 @@ pub(crate) fn serve() -> Result<(), Failure> {
 fn draw(scenario: &str) -> Option<String> {
     let run = lightcone_engine::run(lightcone_labs::parse(scenario).ok()?);
     let index = DiagramIndex::of(&run);
-    let request = FigureRequest {
+    let choices = Choices {
         shows_steps: false,
-        ..FigureRequest::story(FigureSize::FixedWidth, None)
+        ..Choices::of(&run, &index)
     };
-    let view = fit_figure(
-        &run,
-        &index,
-        DiagramView::summary(&run, &index, Axis::Story),
-        request,
-    );
+    let request = FigureRequest::story(FigureSize::FixedWidth, None);
+    let view = fit_figure(&run, &index, &choices, request);
     let scene = lay_out(&run, &index, &view, &run.frame());
     Some(svg::write(
         &scene,

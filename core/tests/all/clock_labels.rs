@@ -145,6 +145,7 @@ fn a_diagram_without_room_for_its_clocks_says_so() {
     assert!(scene.clockless > 0);
     assert!(
         scene
+            .footer
             .note
             .text()
             .contains(&format!("No room for {} clocks.", scene.clockless))

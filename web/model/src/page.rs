@@ -33,7 +33,7 @@ mod visibility;
 mod workers;
 
 pub use addresses::run_link;
-pub use canvases::{Canvases, Footer};
+pub use canvases::Canvases;
 pub use downloads::Downloads;
 pub use keys::{KeyPress, KeyTarget};
 pub use messages::Message;

@@ -42,6 +42,8 @@ pub use document::planned_actions::{ActionRow, network_change_name, parse_millis
 pub use document::step_texts::{StepEdit, lost_texts};
 pub(crate) use document::undo::Typing;
 pub use document::undo::UndoHistory;
+pub use document::visibility::VisibilityEdit;
+pub(crate) use document::visibility::edit_visibility;
 pub use document::{Document, RecordIdsCacheKey, ScenarioCacheKey};
 pub use links::ViewSettings;
 pub(crate) use lookahead::{completed_run, last_significant_arrival_us, run_at_latest_record};

@@ -5,7 +5,6 @@ use crate::ui::controls::send;
 use crate::ui::forms::{AtOnceForm, ChangeActionForm, LinkForm};
 use crate::ui::script::NameForm;
 use lightcone_base::format::{capitalised, format_ms};
-use lightcone_diagram::LaneHeading;
 use lightcone_model::Model;
 use lightcone_model::features::actions::{faults, situation_requests};
 use lightcone_model::features::script::ScriptCommand;
@@ -13,8 +12,8 @@ use lightcone_model::page::command::{
     Command, MenuRequest, MenuTarget, disabled_reason, move_lane_command,
 };
 use lightcone_model::session::{
-    CommandEdit, DrawnArrow, NameTarget, PlayerCommand, Session, ViewCommand, actions_at,
-    message_route, requests,
+    CommandEdit, DrawnArrow, NameTarget, PlayerCommand, Session, ViewCommand, VisibilityEdit,
+    actions_at, message_route, requests,
 };
 use lightcone_spec::DELAY_US_MIN;
 use lightcone_trace::frame::Status;
@@ -169,6 +168,13 @@ fn title_and_entries(s: &Session, menu: MenuRequest) -> (String, Vec<MenuEntry>)
         MenuTarget::Message(id, copy) => {
             let (title, mut entries) = message_entries(s, id, copy);
             entries.extend(action_entries(s, menu));
+            if id < s.run().trace().message_count() {
+                let edits = [
+                    VisibilityEdit::HideMessage(id),
+                    VisibilityEdit::HideMessagesLike(id),
+                ];
+                entries.extend(hiding_entries(s, edits));
+            }
             (title, entries)
         }
         MenuTarget::Event(_) | MenuTarget::Step(_) => {
@@ -218,6 +224,15 @@ fn action_entries(s: &Session, menu: MenuRequest) -> Vec<MenuEntry> {
         }
     }
     entries
+}
+
+/// The entries that hide one arrow or lane, and all like it.
+fn hiding_entries(s: &Session, edits: [VisibilityEdit; 2]) -> impl Iterator<Item = MenuEntry> {
+    let texts = ["hide this", "hide all like it"].into_iter();
+    let possible = texts
+        .zip(edits)
+        .filter(|(_, edit)| !edit.hides_all_lanes(s));
+    possible.map(|(text, edit)| MenuEntry::new(text, Command::EditVisibility(edit)))
 }
 
 /// A long press soon after a tap also counts as a double click, but did not begin in the menu.
@@ -304,13 +319,16 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
         "collapse this lane"
     };
     entries.push(MenuEntry::new(text, ViewCommand::ToggleLane(node)));
+    entries.extend(hiding_entries(
+        s,
+        [
+            VisibilityEdit::HideLane(node),
+            VisibilityEdit::HideLanesLike(node),
+        ],
+    ));
     let is_vertical = s.shows_rows();
-    // On a time axis, a click on the name does this.
-    let joins_group =
-        |lane: &LaneHeading| lane.node == node && lane.toggles_group && !lane.is_group;
-    if s.rows()
-        .is_some_and(|rows| rows.lanes().iter().any(joins_group))
-    {
+    let is_expanded = s.index().group_of(node).is_some() && s.processes_in_lane(node).len() == 1;
+    if is_expanded && s.view.detail.is_summary() {
         entries.push(MenuEntry::new(
             "join its group",
             ViewCommand::ToggleGroup(node),

@@ -3,6 +3,7 @@
 use crate::platform;
 use crate::ui::controls::{ControlProps, TextField, menu_position, send, use_size};
 use crate::ui::screen::SectionProps;
+use lightcone_base::format::format_ms;
 use lightcone_model::Model;
 use lightcone_model::features::script::ScriptCommand;
 use lightcone_model::page::command::{Command, MenuTarget};
@@ -173,7 +174,11 @@ fn render_editor(
     step: &StoryStep,
     on_command: &Callback<Command>,
 ) -> Html {
-    let number = index + 1;
+    // The controls of a step without a number still need a name.
+    let number = match s.step_number(index) {
+        Some(number) => number.to_string(),
+        None => format!("at {}", format_ms(step.at_us)),
+    };
     let on_edit = on_command.reform(Command::EditSteps);
     let button = |text: &'static str, name: String, edit: Option<StepEdit>| {
         let onclick = edit.map(|edit| send(&on_edit, edit));
@@ -201,7 +206,7 @@ fn render_editor(
                 aria-label={format!("Go to step {number}")}
                 onclick={send(on_command, PlayerCommand::GoToStep(index))}
             >
-                { number }
+                { s.step_number(index) }
             </button>
             <TextField
                 name={format!("Text of step {number}")}

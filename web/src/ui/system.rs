@@ -210,7 +210,7 @@ impl SystemView {
 
         let is_playing = s.player.playback.is_playing();
         let (source, frame) = shown_run(&s, props.is_compared);
-        let mut system = System::new(source, frame, s.view.detail.hidden_kinds());
+        let mut system = System::new(source, frame, &s.hidden_kinds());
         self.recent_cards
             .mark_changes(source, &mut system, is_playing);
         self.options.now_us = s.player.playback.view_us();

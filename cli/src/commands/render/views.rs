@@ -1,13 +1,14 @@
 //! `render --view`, `render --slides`, and the chart of an experiment.
 
-use super::{Detail, Options};
+use super::Options;
 use crate::experiment::run_all;
 use crate::output::{check_outputs, is_stdout, write_file};
 use crate::picture::{self, PDF_FONTS};
 use crate::terminal::{Context, Failure, bail, input_error};
+use lightcone_diagram::Choices;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::write::svg::write_plain;
-use lightcone_diagram::{DetailLevel, DiagramIndex, FigurePreset, Orientation};
+use lightcone_diagram::{DiagramIndex, FigurePreset, Orientation};
 use lightcone_engine::run;
 use lightcone_engine::story::Story;
 use lightcone_export::picture::source::attach;
@@ -176,13 +177,12 @@ fn slide_format(options: &Options) -> Result<SlideFormat, Failure> {
 fn write_slides(source: ViewSource<'_>, view: &ViewId, options: &Options) -> Result<(), Failure> {
     let format = slide_format(options)?;
     let out = &options.output;
-    let detail = match options.detail {
-        None => Some(DetailLevel::Automatic),
-        Some(Detail::Overview) => Some(DetailLevel::Overview),
-        Some(Detail::Summary) => Some(DetailLevel::Summary),
-        Some(Detail::All) => None,
+    let choices = Choices {
+        detail: options.detail.unwrap_or_default(),
+        labels: source.clocks,
+        ..Choices::of(source.run, source.index)
     };
-    let slides = lay_out_slides(source, view, detail).context("--slides")?;
+    let slides = lay_out_slides(source, view, &choices).context("--slides")?;
     // Without its printed size, a slide has whole numbers of pixels.
     let svg = |scene: &Scene| {
         write_plain(

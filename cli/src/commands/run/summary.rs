@@ -36,11 +36,10 @@ pub(super) fn format_summary(
         ),
         String::new(),
     ];
-    lines.extend(
-        (1..)
-            .zip(steps)
-            .map(|(number, step)| format!("{number}. {}", escape_controls(&step.step.says))),
-    );
+    lines.extend(steps.iter().map(|step| {
+        let number = step.number.map(|number| format!("{number}. "));
+        number.unwrap_or_default() + &escape_controls(&step.step.says)
+    }));
     lines.extend([escape_controls(&story.outcome), String::new()]);
     lines.extend(load_lines(run, measured));
     lines.extend(rule_lines(run));

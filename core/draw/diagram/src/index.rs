@@ -8,6 +8,7 @@ mod delays;
 pub(crate) mod filter;
 pub(crate) mod folding;
 mod foreground;
+pub(crate) mod groups;
 mod hints;
 pub(crate) mod message_kinds;
 pub(crate) mod names;

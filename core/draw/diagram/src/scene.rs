@@ -2,14 +2,14 @@
 
 mod clipping;
 pub mod font;
-pub(crate) mod footer;
+pub mod footer;
 pub mod geometry;
 pub mod marks;
 pub mod theme;
 
 pub use crate::scene::geometry::{Point, Rect};
 
-use self::footer::{DiagramNote, LegendSymbol};
+use self::footer::Footer;
 use crate::scene::geometry::{Orientation, centre, distance_to_segment};
 use crate::scene::theme::ColourRole;
 use lightcone_trace::{MessageId, NodeId, RecordId};
@@ -226,14 +226,9 @@ pub struct Scene {
     pub named: (u32, u32),
     /// Number of clock labels that did not fit.
     pub clockless: u32,
-    /// The symbols that the picture uses, with their meanings.
-    pub legend: Vec<(LegendSymbol, &'static str)>,
-    /// How to read the picture, and what it hides.
-    pub note: DiagramNote,
+    pub footer: Footer,
     /// The rows after the first, if the picture wraps.
     pub rows: Vec<WrappedRow>,
-    /// Whether the legend and the note are drawn.
-    pub has_footer: bool,
 }
 
 /// A further row of a picture that wraps.

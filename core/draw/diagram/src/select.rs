@@ -1,12 +1,19 @@
-//! The second stage: chooses what is drawn of a run.
+//! The second stage: decides what is drawn. It knows nothing of pixels or outputs.
+//!
+//! A [`Selector`](selector::Selector) turns the user's [`Choices`](choices::Choices) into a
+//! [`Selection`](selection::Selection) for the whole run. A [`Drawing`](drawing::Drawing) lists what
+//! that selection has among some records, so a frame of a long run reads only those in view.
 
+pub(crate) mod choices;
 pub(crate) mod default_view;
-pub(crate) mod detail;
 pub(crate) mod drawing;
 pub(crate) mod highlights;
 pub(crate) mod lanes;
+pub(crate) mod overrides;
 pub(crate) mod overview;
 pub(crate) mod pointer;
+pub(crate) mod selection;
+pub(crate) mod selector;
 pub(crate) mod steps;
 pub(crate) mod transcript;
 pub(crate) mod words;

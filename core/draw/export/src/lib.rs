@@ -161,7 +161,7 @@ impl ExportFormat {
             return self.write_records(run, ids);
         }
         let mut steps = ResolvedSteps::with_story(run, &Story::of(run)).events;
-        steps.retain(|event| event.step.figure && ids.binary_search(&event.id).is_ok());
+        steps.retain(|event| ids.binary_search(&event.id).is_ok());
         self.write_sequence(run, &SequenceDiagram::from_records(run, ids, &steps))
     }
 

@@ -79,10 +79,10 @@ impl SequenceDiagram {
         let mut sequence = SequenceDiagram::default();
         // The indices of the flights that have not ended yet, by message and copy number.
         let mut in_transit: BTreeMap<(MessageId, u16), usize> = BTreeMap::new();
-        let mut steps = steps.iter().enumerate().peekable();
+        let mut steps = steps.iter().peekable();
         for &id in ids {
-            while let Some((position, step)) = steps.next_if(|(_, step)| step.id <= id) {
-                sequence.add_step(position, step);
+            while let Some(step) = steps.next_if(|step| step.id <= id) {
+                sequence.add_step(step);
             }
             let record = run.trace().record(id);
             match record.kind {
@@ -196,9 +196,11 @@ impl SequenceDiagram {
         }
     }
 
-    fn add_step(&mut self, position: usize, event: &KeyEvent) {
-        let text = format!("Step {}: {}", position + 1, event.step.says);
-        self.rows.push(SequenceRow::Step(text));
+    fn add_step(&mut self, event: &KeyEvent) {
+        if let Some(number) = event.number {
+            let text = format!("Step {number}: {}", event.step.says);
+            self.rows.push(SequenceRow::Step(text));
+        }
     }
 
     fn add_note(&mut self, run: &Run, id: RecordId, record: &Record) {

@@ -216,7 +216,11 @@ impl ViewSource<'_> {
         };
         let columns = &all_columns[..column_count];
 
-        let events = Vec::from_iter((0..self.run.position()).filter(|id| self.has_clock_row(*id)));
+        let end = match self.lists_later_events {
+            true => self.run.trace().len(),
+            false => self.run.position(),
+        };
+        let events = Vec::from_iter((0..end).filter(|id| self.has_clock_row(*id)));
         let omitted = events.len().saturating_sub(EVENTS_MAX.min(self.listed_max));
         let rows = events[omitted..]
             .iter()

@@ -130,13 +130,17 @@ impl ViewFigure {
         number: usize,
     ) -> Result<(Drawing, String), String> {
         let steps = steps_of(source, story);
+        let numbered = steps.iter().filter(|step| step.event.number.is_some());
         let missing = || {
             format!(
                 "there is no step {number}; the run has {}",
-                pluralize(steps.len() as u64, "step", "steps")
+                pluralize(numbered.clone().count() as u64, "step", "steps")
             )
         };
-        let step = steps.get(number.wrapping_sub(1)).ok_or_else(missing)?;
+        let step = numbered
+            .clone()
+            .find(|step| step.event.number == Some(number));
+        let step = step.ok_or_else(missing)?;
 
         let mut run = source.run.fork();
         run.seek(step.end);
@@ -158,7 +162,8 @@ impl ViewFigure {
         source: ViewSource<'_>,
         story: &Story,
     ) -> Result<(Drawing, String), String> {
-        let steps = steps_of(source, story);
+        let mut steps = steps_of(source, story);
+        steps.retain(|step| step.event.number.is_some());
         check_step_count(&steps)?;
         let start = start_of(source.run, &steps);
         let ranges =

@@ -12,9 +12,10 @@ use crate::steps::{check_step_count, draw_sentence, start_of, steps_of, views_at
 use crate::view::{View, ViewSource};
 use crate::view_id::ViewId;
 use diagram::DiagramSeries;
+use lightcone_diagram::Choices;
+use lightcone_diagram::FigurePreset;
 use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Scene};
-use lightcone_diagram::{DetailLevel, FigurePreset};
 use lightcone_engine::story::{Story, builder_for_clocks};
 use lightcone_trace::RecordId;
 use std::sync::Arc;
@@ -67,6 +68,8 @@ pub struct Slide {
 pub struct Stop {
     /// What a step is about.
     pub event: Option<RecordId>,
+    /// The step's number, if it has one.
+    pub number: Option<usize>,
     /// The number of records that have happened.
     pub end: RecordId,
     pub end_us: u64,
@@ -81,7 +84,6 @@ struct Deck {
     stops: Vec<Stop>,
     title: String,
     setup: String,
-    step_count: usize,
     main: MainPicture,
     views: Vec<Drawing>,
     lower: LowerArea,
@@ -101,16 +103,10 @@ struct LowerArea {
 }
 
 impl Deck {
-    /// `whole` is the run at its end. Without a `detail`, every event is drawn.
-    fn new(
-        whole: ViewSource<'_>,
-        story: Story,
-        view: &ViewId,
-        detail: Option<DetailLevel>,
-    ) -> Deck {
+    /// `whole` is the run at its end.
+    fn new(whole: ViewSource<'_>, story: Story, view: &ViewId, choices: &Choices) -> Deck {
         let story = Arc::new(story);
         let words = whole.words();
-        let steps = steps_of(whole, &story);
         let stops = stops_of(whole, &story);
 
         let (width, height) = SIZE;
@@ -130,14 +126,13 @@ impl Deck {
         };
 
         // The diagram gets the height that the sentences and views leave.
-        let lower = LowerArea::fit(&stops, steps.len(), &views);
+        let lower = LowerArea::fit(&stops, &views);
         let diagram_size = (
             width - 2.0 * MARGIN,
             height - TITLE_HEIGHT - lower.height - MARGIN,
         );
         Deck {
             stops,
-            step_count: steps.len(),
             main: if *view == ViewId::System {
                 MainPicture::System(Box::new(SystemSeries::new(
                     whole,
@@ -145,7 +140,7 @@ impl Deck {
                     diagram_size,
                 )))
             } else {
-                let diagrams = DiagramSeries::new(whole, &story, &steps, detail, diagram_size);
+                let diagrams = DiagramSeries::new(whole, &story, choices, diagram_size);
                 MainPicture::Diagram(Box::new(diagrams))
             },
             title: words.sentences(&story.title),
@@ -159,7 +154,7 @@ impl Deck {
     fn draw(&mut self, whole: ViewSource<'_>, number: usize) -> Scene {
         let (width, height) = SIZE;
         let diagram = match &mut self.main {
-            MainPicture::Diagram(series) => series.draw(number, &self.stops[number]),
+            MainPicture::Diagram(series) => series.draw(&self.stops[number]),
             MainPicture::System(series) => series.draw(whole, &self.stops, number),
         };
 
@@ -212,11 +207,15 @@ impl Deck {
             );
         }
 
-        page.text(
-            (SIZE.0 - MARGIN, TITLE_HEIGHT * 0.8),
-            &format!("{number} / {}", self.step_count),
-            Font::MUTED.right_aligned(),
-        );
+        if let Some(number) = self.stops[number].number {
+            let last = self.stops.iter().rev().find_map(|stop| stop.number);
+            let text = format!("{number} / {}", last.unwrap_or(number));
+            page.text(
+                (SIZE.0 - MARGIN, TITLE_HEIGHT * 0.8),
+                &text,
+                Font::MUTED.right_aligned(),
+            );
+        }
         page
     }
 }
@@ -236,6 +235,7 @@ pub fn step_stops(whole: ViewSource<'_>, story: &Story) -> Vec<Stop> {
     }];
     stops.extend(steps.iter().map(|step| Stop {
         event: Some(step.event.id),
+        number: step.event.number,
         end: step.end,
         end_us: step.end_us,
         says: step.event.step.says.clone(),
@@ -270,24 +270,23 @@ fn with_end(whole: ViewSource<'_>, mut stops: Vec<Stop>, story: &Story) -> Vec<S
 
 impl LowerArea {
     /// Uses the largest font at which the area fits its share of the page, or else the smallest.
-    fn fit(stops: &[Stop], step_count: usize, views: &[Drawing]) -> LowerArea {
+    fn fit(stops: &[Stop], views: &[Drawing]) -> LowerArea {
         let height_max = LOWER_SHARE * SIZE.1 + 1.0;
         let [larger @ .., smallest] = SENTENCE_SIZES;
         for font_size in larger {
-            let area = LowerArea::arrange(stops, step_count, views, font_size);
+            let area = LowerArea::arrange(stops, views, font_size);
             if area.height <= height_max {
                 return area;
             }
         }
-        LowerArea::arrange(stops, step_count, views, smallest)
+        LowerArea::arrange(stops, views, smallest)
     }
 
     /// Puts the sentences beside the view or above it, whichever leaves more room for the diagram.
-    fn arrange(stops: &[Stop], step_count: usize, views: &[Drawing], font_size: f32) -> LowerArea {
+    fn arrange(stops: &[Stop], views: &[Drawing], font_size: f32) -> LowerArea {
         let (width, _) = SIZE;
         let view_height = largest(views.iter().map(|view| view.height));
-        let (sentences, text_height) =
-            draw_sentences(stops, step_count, font_size, width - 2.0 * MARGIN);
+        let (sentences, text_height) = draw_sentences(stops, font_size, width - 2.0 * MARGIN);
         let above = LowerArea {
             sentences,
             view_at: (MARGIN, text_height),
@@ -299,8 +298,7 @@ impl LowerArea {
 
         let view_width = largest(views.iter().map(|view| view.width)).max(width / 4.0);
         let view_x = width - MARGIN - view_width;
-        let (sentences, text_height) =
-            draw_sentences(stops, step_count, font_size, view_x - 2.0 * MARGIN);
+        let (sentences, text_height) = draw_sentences(stops, font_size, view_x - 2.0 * MARGIN);
         let beside = LowerArea {
             sentences,
             view_at: (view_x, 0.0),
@@ -316,13 +314,12 @@ impl LowerArea {
 }
 
 /// Draws each page's sentence and remark, and returns the greatest height too.
-fn draw_sentences(stops: &[Stop], step_count: usize, size: f32, width: f32) -> (Vec<Drawing>, f32) {
+fn draw_sentences(stops: &[Stop], size: f32, width: f32) -> (Vec<Drawing>, f32) {
     let font = Font::PLAIN.sized(size);
     let mut sentences = Vec::new();
-    for (number, stop) in stops.iter().enumerate() {
+    for stop in stops {
         let mut sentence = Drawing::new(width, 4.0);
-        // The pages for the start and the end have no number.
-        if (1..=step_count).contains(&number) {
+        if let Some(number) = stop.number {
             sentence.append(draw_sentence(number, &stop.says, font, width), 0.0);
         } else {
             sentence.append_paragraph(&stop.says, font);
@@ -345,12 +342,13 @@ pub fn seconds_to_read(sentence: &str) -> f32 {
 pub fn lay_out_slides(
     source: ViewSource<'_>,
     view: &ViewId,
-    detail: Option<DetailLevel>,
+    choices: &Choices,
 ) -> Result<Vec<Slide>, String> {
-    let story = builder_for_clocks(source.run, source.clocks).build(source.run);
-    check_step_count(&steps_of(source, &story))?;
-    let mut deck = Deck::new(source, story, view, detail);
-    let slides = (1..=deck.step_count).map(|number| Slide {
+    let story = builder_for_clocks(source.run, choices.labels).build(source.run);
+    let steps = steps_of(source, &story);
+    check_step_count(&steps)?;
+    let mut deck = Deck::new(source, story, view, choices);
+    let slides = (1..=steps.len()).map(|number| Slide {
         scene: deck.draw(source, number),
         seconds: seconds_to_read(&deck.stops[number].says),
     });

@@ -8,6 +8,7 @@ use crate::system::{RecentCards, System};
 use crate::table::Table;
 use crate::view_id::slug;
 use crate::view_id::{SYSTEM_FORMER_TITLE, ViewId};
+use lightcone_diagram::default_clocks;
 use lightcone_diagram::scene::Point;
 use lightcone_diagram::{DiagramIndex, PhraseLog, Words};
 use lightcone_engine::Run;
@@ -41,6 +42,8 @@ pub struct ViewSource<'a> {
     pub phrase_log: Option<&'a PhraseLog>,
     /// Where the user has put each card of the System view, in shares of the picture's size.
     pub card_positions: &'a [Option<Point>],
+    /// Whether the table of clocks goes on after the cursor, as it does in a pane.
+    pub lists_later_events: bool,
     /// The most events in the table of clocks, and the most chips in a table's cell.
     pub(crate) listed_max: usize,
 }
@@ -93,13 +96,14 @@ impl<'a> ViewSource<'a> {
             playback_us: None,
             phrase_log: None,
             card_positions: &[],
+            lists_later_events: false,
             listed_max: usize::MAX,
         }
     }
 
-    /// With the clocks of a summary, and nothing selected.
+    /// With the clocks that the run opens with, and nothing selected.
     pub fn of(run: &'a Run, index: &'a DiagramIndex) -> ViewSource<'a> {
-        ViewSource::new(run, index, index.summary_clocks(run), [None; 2])
+        ViewSource::new(run, index, default_clocks(run, index), [None; 2])
     }
 
     /// The user's replacements. Each text of a view must pass through them only once.

@@ -5,7 +5,7 @@
 
 use crate::Run;
 use crate::event_pattern::{EventPattern, messages_of};
-use lightcone_scenario::Remark;
+use lightcone_scenario::{Element, Remark};
 use lightcone_trace::{Action, MessageId, RecordId, RecordKind};
 
 /// The record at which each record's chain of causes begins.
@@ -86,22 +86,49 @@ impl<'a> Attribution<'a> {
         pattern.find(self.run, self.actions.iter().copied())
     }
 
+    /// The stored patterns of an event's action and of the event.
+    fn write(&self, id: RecordId, message: Option<MessageId>) -> (String, String) {
+        let action = self.action(id).map(|action| self.describe_action(action));
+        let action = action.map(|pattern| pattern.to_stored());
+        (
+            action.unwrap_or_default(),
+            self.describe(id, message).to_stored(),
+        )
+    }
+
+    /// The inverse of [`Attribution::write`], with the event's pattern.
+    fn read(&self, action: &str, event: &str) -> Option<(RecordId, EventPattern)> {
+        let action = match action {
+            "" => None,
+            text => Some(self.find_action(&EventPattern::from_stored(text)?)?),
+        };
+        let pattern = EventPattern::from_stored(event)?;
+        Some((self.find(action, &pattern)?, pattern))
+    }
+
     /// Ties a remark to an event.
     pub fn attach(&self, remark: &mut Remark, id: RecordId) {
-        let action = self.action(id).map(|action| self.describe_action(action));
-        remark.action = action
-            .map(|pattern| pattern.to_stored())
-            .unwrap_or_default();
-        remark.event = self.describe(id, None).to_stored();
+        (remark.action, remark.event) = self.write(id, None);
     }
 
     /// The event that a remark is tied to, if the run has it.
     pub fn event_of(&self, remark: &Remark) -> Option<RecordId> {
-        let action = match &*remark.action {
-            "" => None,
-            text => Some(self.find_action(&EventPattern::from_stored(text)?)?),
+        Some(self.read(&remark.action, &remark.event)?.0)
+    }
+
+    /// How a scenario refers to a message that it hides.
+    pub fn element_of(&self, id: MessageId) -> Element {
+        let (action, event) = self.write(self.run.trace().message(id).send, Some(id));
+        Element::Message { action, event }
+    }
+
+    /// The inverse of [`Attribution::element_of`], if the run has that message.
+    pub fn message_of(&self, element: &Element) -> Option<MessageId> {
+        let Element::Message { action, event } = element else {
+            return None;
         };
-        self.find(action, &EventPattern::from_stored(&remark.event)?)
+        let (send, pattern) = self.read(action, event)?;
+        pattern.messages(self.run, send).next()
     }
 }
 

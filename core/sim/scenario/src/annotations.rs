@@ -1,12 +1,12 @@
 //! What a user has written about a run: its script, names, subtitle, sentences, remarks and
-//! labels. None of it affects the run.
+//! labels, and what its diagram hides. None of it affects the run.
 //!
 //! A [`Scenario`] cannot gain fields, so it keeps these among its steps, each under an event name
 //! that refers to no event. That way they reach every link, branch and figure that the scenario
 //! does.
 
 use crate::steps::read_nonempty_line;
-use crate::{Remark, Replacements, Scenario, Step, planned_action_json};
+use crate::{Element, Remark, Replacements, Scenario, Step, Visibility, planned_action_json};
 use lightcone_base::json::{InputError, JsonObject, JsonValue, ObjectReader, millis_text, quote};
 use lightcone_base::sort::map_of;
 use lightcone_spec::{TIME_US_MAX, read_node};
@@ -21,6 +21,8 @@ const NAMES: &str = "names";
 const EVENT_NAMES: &str = "event_names";
 const SENTENCES: &str = "sentences";
 const REMARKS: &str = "remarks";
+const HIDDEN: &str = "hidden";
+const SHOWN: &str = "shown";
 const LABELS: &str = "labels";
 const SCRIPT: &str = "script";
 const FAULTY_SCRIPT: &str = "faulty_script";
@@ -160,6 +162,25 @@ impl Scenario {
         self.set_annotation(REMARKS, (!lines.is_empty()).then(|| lines.join("\n")));
     }
 
+    pub fn visibility(&self) -> Visibility {
+        let [hidden, shown] = [HIDDEN, SHOWN].map(|key| {
+            let lines = self.annotation(key).unwrap_or_default().lines();
+            let read = |line| Element::read(&JsonValue::parse(line).ok()?).ok();
+            lines.filter_map(read).collect()
+        });
+        Visibility { hidden, shown }
+    }
+
+    pub fn set_visibility(&mut self, visibility: &Visibility) {
+        self.set_elements(HIDDEN, &visibility.hidden);
+        self.set_elements(SHOWN, &visibility.shown);
+    }
+
+    fn set_elements(&mut self, key: &str, elements: &[Element]) {
+        let lines = Vec::from_iter(elements.iter().map(Element::json));
+        self.set_annotation(key, (!lines.is_empty()).then(|| lines.join("\n")));
+    }
+
     /// The user's words for those of the steps and the diagram.
     pub fn replacements(&self) -> Replacements {
         let pairs = self.annotation_pairs(LABELS);
@@ -291,6 +312,12 @@ impl Scenario {
             let remarks: Result<_, _> = doc.list()?.iter().map(Remark::read).collect();
             self.set_remarks(remarks?);
         }
+        for key in [HIDDEN, SHOWN] {
+            if let Some(doc) = object.take(key) {
+                let elements: Result<Vec<_>, _> = doc.list()?.iter().map(Element::read).collect();
+                self.set_elements(key, &elements?);
+            }
+        }
         if let Some(doc) = object.take(LABELS) {
             self.read_replacements(&doc)?;
         }
@@ -398,8 +425,10 @@ impl Scenario {
             };
             object.list(SENTENCES, self.sentences().into_iter().map(json));
         }
-        if let Some(remarks) = self.annotation(REMARKS) {
-            object.list(REMARKS, remarks.lines().map(String::from));
+        for key in [REMARKS, HIDDEN, SHOWN] {
+            if let Some(lines) = self.annotation(key) {
+                object.list(key, lines.lines().map(String::from));
+            }
         }
         if self.annotation(LABELS).is_some() {
             let json = |(old, new): &(String, String)| {

@@ -26,6 +26,7 @@ mod setup;
 mod sharing;
 mod steps;
 mod suggest;
+mod visibility;
 pub mod words;
 
 pub use actions::{ParseContext, WORKLOAD_COUNT_MAX, WORKLOAD_RATE_MAX, read_action, read_id};
@@ -36,6 +37,7 @@ pub use replacements::Replacements;
 pub use setup::{ONE_PER_CLASS, PROGRAM_KEY, TESTS_KEY};
 pub use sharing::{Audience, Shared};
 pub use steps::Step;
+pub use visibility::{Element, Visibility};
 
 use lightcone_base::format::replace_ids;
 use lightcone_base::json::{

@@ -166,6 +166,7 @@ fn compile_reusing(
     if let Some(previous) = previous.filter(|previous| previous.lab == compiled.scenario.lab) {
         compiled.scenario.set_own_steps(previous.own_steps());
         compiled.scenario.set_remarks(previous.remarks());
+        compiled.scenario.set_visibility(&previous.visibility());
         compiled
             .scenario
             .set_automatic_steps_from_us(previous.automatic_steps_from_us());

@@ -224,17 +224,9 @@ impl Report<'_> {
         let story = Story::of(self.run);
         let time = |id: RecordId| format_amount(self.run.trace().record(id).at_us, "");
 
-        // The numbers must match those in the figures. If the author has excluded a step from the
-        // figures, list it without a number.
-        let mut numbered = 0_u32;
         let mut rows = Vec::new();
         for event in ResolvedSteps::with_story(self.run, &story).events {
-            let number = if event.step.figure {
-                numbered += 1;
-                numbered.to_string()
-            } else {
-                String::new()
-            };
+            let number = event.number.map(|n| n.to_string()).unwrap_or_default();
             rows.push(vec![number, time(event.id), event.step.says]);
         }
 

@@ -179,6 +179,7 @@ fn a_wrong_clock_is_marked_with_the_line_in_its_file() {
     assert!(separate_texts(&scene).contains(&"line 2 of b.log"));
     assert!(
         scene
+            .footer
             .note
             .text()
             .contains("Line 2 of b.log: B's entry for A falls")

@@ -13,6 +13,7 @@ use lightcone_base::json::InputError;
 use lightcone_diagram::layout::legend::LegendSymbol;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{Axis, DiagramView, lay_out};
+use lightcone_diagram::{Overrides, Pointer};
 use lightcone_split::split_point;
 
 /// Commands for branches and undo.
@@ -175,17 +176,19 @@ pub(crate) fn paint_compared_run(
     let Some((width, height)) = page.canvases.visible_size(CanvasId::Compared) else {
         return;
     };
-    let highlighted = compare.run.cited_records();
     let mut lower_view = DiagramView {
         width: width as f32,
         height: height as f32,
-        focus: compare.hover,
-        chosen: [None, None],
-        lit: highlighted,
+        // The other ids are those of the current run.
+        pointer: Pointer {
+            focus: compare.hover,
+            cut: view.pointer.cut.clone(),
+            ..Pointer::default()
+        },
         ..view.clone()
     };
-    // These are ids in the current run.
-    (lower_view.evidence, lower_view.ringed, lower_view.hits) = Default::default();
+    lower_view.selection.lit = compare.run.cited_records();
+    lower_view.selection.overrides = Overrides::of(&compare.run).into();
     let now_us = session.player.playback.view_us();
     if view.axis == Axis::Story {
         // The runs' axes differ, so align their cursors.
@@ -211,9 +214,10 @@ pub(crate) fn paint_compared_run(
 
     // One legend serves both diagrams.
     let mut legend = LegendSymbol::all(session.index());
-    legend.retain(|entry| scene.legend.contains(entry) || lower.legend.contains(entry));
-    scene.legend.retain(|entry| !legend.contains(entry));
-    scene.legend.splice(..0, legend);
+    legend
+        .retain(|entry| scene.footer.legend.contains(entry) || lower.footer.legend.contains(entry));
+    scene.footer.legend.retain(|entry| !legend.contains(entry));
+    scene.footer.legend.splice(..0, legend);
     page.canvases.paint(CanvasId::Compared, lower, page.theme);
 }
 

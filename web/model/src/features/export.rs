@@ -35,9 +35,9 @@ use lightcone_diagram::scene::Scene;
 use lightcone_diagram::scene::theme::Theme;
 use lightcone_diagram::write::svg;
 use lightcone_diagram::{
-    Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
-    FigureSize, OmittedTexts, Orientation, Phrase, PhraseLog, RecordFilter, ResolvedSteps,
-    RunFigure, axis_range, figure_view, fit_story_figure, visible_records,
+    Axis, Caption, Choices, DetailLevel, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
+    FigureSize, OmittedTexts, Orientation, Phrase, PhraseLog, Pointer, RecordFilter, ResolvedSteps,
+    RunFigure, axis_range, fit_selection, plan_run, visible_records,
 };
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
@@ -49,7 +49,7 @@ use lightcone_figures::slides::SlideFormat;
 use lightcone_scenario::Replacements;
 use lightcone_scenario::{Audience, Scenario, Shared};
 use lightcone_trace::RecordId;
-use marks::{with_marks, without_marks};
+use marks::Marks;
 
 /// Formats of the one-click exports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,7 +96,7 @@ pub fn figure_steps(s: &Session) -> impl Iterator<Item = &StoryStep> {
         .story
         .steps()
         .iter()
-        .filter(|step| step.event.step.figure)
+        .filter(|step| step.event.number.is_some())
 }
 
 /// The number that a figure gives to the last step that the cursor has reached. It is 1 if the
@@ -394,17 +394,21 @@ pub fn lay_out_picture(
     let (run, index) = source.run_and_index(s);
     let mut view = match (options.size, options.range) {
         (None, ExportRange::Visible) => {
-            let view = visible_view(s, screen_size);
-            if options.marks {
-                view
-            } else {
-                without_marks(view)
+            let mut view = visible_view(s, screen_size);
+            if !options.marks {
+                view.pointer = Pointer {
+                    hits: view.pointer.hits,
+                    evidence: view.pointer.evidence,
+                    veil: view.pointer.veil,
+                    ..Pointer::default()
+                };
             }
+            view
         }
         _ => fitted_view(s, run, index, options, screen_size),
     };
     let log = PhraseLog::default();
-    view.phrase_log = Some(log.clone());
+    view.selection.phrase_log = Some(log.clone());
     view.omitted = options.omitted;
 
     let mut caption = None;
@@ -517,81 +521,90 @@ fn fitted_view(
     options: &ExportOptions,
     screen_size: (f32, f32),
 ) -> DiagramView {
-    // Start with the user's settings, but without the cursor and the limit of what has been played.
-    let base = DiagramView {
-        now_us: None,
-        seen_us: None,
-        omitted: options.omitted,
-        ..s.unframed_view(screen_size.0, screen_size.1)
-    };
     let size = options
         .size
         .map_or(FigureSize::FixedWidth, FigureSize::Preset);
-    let is_story = options.range.is_of_steps();
-    let defaults = FigureRequest::story(size, exported_axis_range(s, run, index, options));
-    let height_max_mm = if options.is_half_page {
-        FigureRequest::HALF_PAGE_HEIGHT_MM
-    } else {
-        FigureRequest::PAGE_HEIGHT_MM
-    };
-    // A slide is wide, so it keeps a time axis if that has room.
-    let follows_rows = s.shows_rows() && is_story && options.size != Some(FigurePreset::Slide);
-    let chosen = if options.has_orientation() {
-        options.orientation
-    } else {
-        None
-    };
-    let orientation = chosen.or(follows_rows.then_some(Orientation::Down));
     let request = FigureRequest {
+        size,
+        canvas: Some(screen_size),
+        axis: s.view.viewport.axis(),
+        range: exported_axis_range(s, run, index, options),
         steps: options.chosen_steps(s),
-        may_skip: is_story,
         has_caption: has_caption(options),
-        orientation,
-        height_max_mm,
-        ..defaults
+        omitted: options.omitted,
+        orientation: options.orientation.filter(|_| options.has_orientation()),
+        height_max_mm: if options.is_half_page {
+            FigureRequest::HALF_PAGE_HEIGHT_MM
+        } else {
+            FigureRequest::PAGE_HEIGHT_MM
+        },
+    };
+    let fit = |named: Vec<RecordId>, pointer: Pointer| {
+        let mut choices = Choices {
+            named,
+            ..figure_choices(s)
+        };
+        // A causal past, which alone has a filtered index, has all its events.
+        if index.filter().is_some() && s.view.detail.is_summary() {
+            choices.detail = DetailLevel::Summary;
+        }
+        let selection = plan_run(run, index, &choices);
+        fit_selection(run, index, selection, pointer, request)
     };
 
-    // Rows draw what their steps tell. Any other range has all its events, unless the screen shows
-    // rows. A causal past, which alone has a filtered index, always has.
-    let level = if is_story || (s.shows_rows() && index.filter().is_none()) {
-        s.figure_detail()
-    } else {
-        DetailLevel::Summary
-    };
-    let detail = DetailRequest::new(level, Vec::new());
-    let fit = |base| fit_story_figure(run, index, base, request, &detail);
-
-    let mut marked = None;
-    if options.marks && has_marks(s) {
-        marked = Some(fit(with_marks(s, run, index, base.clone())));
-    }
+    let marks = (options.marks && has_marks(s)).then(|| Marks::of(s, run, index));
+    let marked = marks.map(|marks| DiagramView {
+        remarks: marks.remarks,
+        ..fit(marks.named, marks.pointer)
+    });
     // The marks add sentences about the selected events to the caption. If one of those events lies
     // outside the figure, fit it again without marks.
     let shows_named_events = |view: &DiagramView| {
         let (first, end) = visible_records(run.trace(), index, view);
-        view.named.iter().all(|id| (first..end).contains(id))
+        view.selection
+            .named
+            .iter()
+            .all(|id| (first..end).contains(id))
     };
     let mut view = marked
         .filter(shows_named_events)
-        .unwrap_or_else(|| fit(without_marks(base)));
+        .unwrap_or_else(|| fit(Vec::new(), Pointer::default()));
 
     // Keep only the steps that lie before the exported run's cursor.
-    view.excerpt
-        .events
-        .retain(|event| event.id < run.position());
+    let steps = &mut view.selection.excerpt.events;
+    steps.retain(|event| event.id < run.position());
     view
+}
+
+/// The choices of the screen, for every figure of the run.
+pub(crate) fn figure_choices(s: &Session) -> Choices {
+    let mut choices = Choices {
+        shows_steps: true,
+        ..s.choices()
+    };
+    // The screen has not chosen for a run that is too long to simulate in advance.
+    let is_automatic = s.view.detail.chosen_level() == DetailLevel::Automatic;
+    if is_automatic
+        && !s.has_direction()
+        && s.view.viewport.axis() == Axis::Story
+        && !s.player.has_been_live()
+    {
+        choices.detail = DetailLevel::Automatic;
+    }
+    choices
 }
 
 /// The view on screen without the cursor, cropped at the cursor if nothing later is known.
 pub(crate) fn visible_view(s: &Session, (width, height): (f32, f32)) -> DiagramView {
     let mut view = s.diagram_view(width, height);
-    view.now_us = None;
+    view.cursor.now_us = None;
     view.footer = true;
+    view.pointer.draws_proof = true;
     if view.is_timeline() {
-        // The caption counts its steps from the first.
-        view.excerpt.events = s.view.known_steps(&s.document);
+        // The caption has all steps so far.
+        view.selection.excerpt.events = s.view.known_steps(&s.document);
     }
-    view.focus = match s.view.selection.selected() {
+    view.pointer.focus = match s.view.selection.selected() {
         [only, None] => only,
         [_, Some(_)] => None,
     };
@@ -620,20 +633,10 @@ pub fn select_records(s: &Session, options: &ExportOptions) -> RecordSelection {
     let mut selection = RecordSelection::default();
     let records = match options.range {
         ExportRange::Visible => {
-            selection.hidden = s
-                .view
-                .detail
-                .hidden_kinds()
-                .iter()
-                .map(ToString::to_string)
-                .collect();
+            selection.hidden = s.hidden_kinds().iter().map(ToString::to_string).collect();
             s.visible_records()
         }
-        ExportRange::Highlights => {
-            let view = figure_view(run, index, s.view.viewport.axis(), FigurePreset::Page, None);
-            let (first, end) = visible_records(trace, index, &view);
-            first..end
-        }
+        ExportRange::Highlights => plan_run(run, index, &figure_choices(s)).records_in(trace),
         ExportRange::WholeRun => 0..trace.len(),
         ExportRange::CurrentStep | ExportRange::Steps => {
             let story = Story::of(run);
@@ -670,8 +673,7 @@ pub fn records_text(s: &Session, options: &ExportOptions) -> String {
             .write_records_with_steps(run, &select_records(s, options).ids(run))
             .unwrap_or_default();
     }
-    // What a summary shows depends on the figure's size, but a text has none. Use the width of a
-    // page, without its height.
+    // A text has no size, and none changes what is drawn.
     let size = (FigurePreset::Page.width(), FigurePreset::Page.width());
     let view = match options.range {
         ExportRange::Visible => visible_view(s, size),

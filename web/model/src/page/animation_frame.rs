@@ -291,16 +291,16 @@ impl Page {
         let mut view = session.diagram_view(width, height);
         // A guide has its own steps.
         if self.guide.player.is_some() {
-            view.excerpt.events.clear();
+            view.selection.excerpt.events.clear();
         }
         // A paused diagram is laid out afresh, so that no label lies on an arrow in a screenshot.
         if view.is_timeline() && session.player.playback.is_playing() {
-            view.earlier_labels = Some(self.canvases.scene.painted.borrow().labels.clone());
+            view.cursor.earlier_labels = Some(self.canvases.scene.painted.borrow().labels.clone());
         }
         let question = &session.view.question;
         let mut scene = question.lay_out(session.run(), session.index(), &view, session.frame());
         // A compared run has other messages.
-        view.earlier_labels = None;
+        view.cursor.earlier_labels = None;
         session
             .view
             .selection

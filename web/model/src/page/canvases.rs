@@ -3,8 +3,8 @@
 use super::platform::{CanvasId, Platform};
 use crate::features::diagram::canvas_state::SceneRef;
 use crate::features::imported::ImportedKind;
-use lightcone_diagram::layout::legend::{DiagramNote, LegendSymbol};
 use lightcone_diagram::scene::Scene;
+use lightcone_diagram::scene::footer::Footer;
 use lightcone_diagram::scene::theme::Theme;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -20,13 +20,6 @@ pub(super) struct DiagramSizeKey {
     pub imported: Option<ImportedKind>,
     pub is_presenting: bool,
     pub shows_rows: bool,
-}
-
-/// The legend, and the note on what is hidden.
-#[derive(Clone, Default, PartialEq)]
-pub struct Footer {
-    pub symbols: Vec<(LegendSymbol, &'static str)>,
-    pub note: DiagramNote,
 }
 
 pub struct Canvases {
@@ -125,11 +118,7 @@ impl Canvases {
         let previous = (!self.needs_full_paint.take()).then_some(&*current);
         self.platform
             .paint(CanvasId::Diagram, &scene, previous, theme);
-        let footer = Footer {
-            symbols: scene.legend.clone(),
-            note: scene.note.clone(),
-        };
-        let legend_changed = self.footer.replace(footer.clone()) != footer;
+        let legend_changed = self.footer.replace(scene.footer.clone()) != scene.footer;
         let moved = (&current.lanes, current.plot) != (&scene.lanes, scene.plot);
         self.lane_positions.borrow_mut().clone_from(&scene.lanes);
         *current = scene;

@@ -71,6 +71,7 @@ pub enum Command {
     /// A set-up field and its value as JSON.
     SetSetupField(&'static str, String),
     EditSteps(session::StepEdit),
+    EditVisibility(session::VisibilityEdit),
     /// The command for the text that a field has after a keystroke.
     Typed(TypingStage, Box<Command>),
     /// Restarts the scenario without the user's actions.

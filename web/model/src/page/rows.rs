@@ -49,8 +49,7 @@ impl Page {
         }
     }
 
-    /// `None` if the page has to show the scrolling row.
-    fn rows_room(&self) -> Option<RowsRoom> {
+    fn has_room_for_rows(&self) -> bool {
         let height = self.platform.window_height();
         let has_height = match &self.mode {
             PageMode::Normal => true,
@@ -66,10 +65,18 @@ impl Page {
                 height / presentation::magnification(self) - BARS_HEIGHT_PX >= HEIGHT_MIN_PX
             }
         };
-        let is_sidelined = self.layout.main_area != MainArea::Diagram && !self.diagram_only;
-        let is_missing = self.downloads.have_rows_failed() && !self.platform.has_part(Part::ROWS);
-        if !has_height || is_sidelined || is_missing || program::shows_editor(self) {
+        has_height && (self.layout.main_area == MainArea::Diagram || self.diagram_only)
+    }
+
+    /// `None` if the page has to show the summary along a time axis.
+    fn rows_room(&self) -> Option<RowsRoom> {
+        let has_code = self.platform.has_part(Part::ROWS);
+        if (self.downloads.have_rows_failed() && !has_code) || program::shows_editor(self) {
             return None;
+        }
+        if !self.has_room_for_rows() {
+            // A guide may speak of any event.
+            return (has_code && self.guide.player.is_none()).then_some(RowsRoom::AxisOnly);
         }
         match &self.guide.player {
             // The rows show what comes next, which a question asks for.
@@ -92,9 +99,18 @@ impl Page {
         }
     }
 
-    /// Whether the run needs rows, and their code has not arrived.
+    /// Whether the run needs rows or their drawing, and the code for that has not arrived.
     pub(super) fn awaits_rows(&self) -> bool {
-        self.shows_rows() && !self.platform.has_part(Part::ROWS)
+        if self.platform.has_part(Part::ROWS) {
+            return false;
+        }
+        let awaits_plan = || {
+            !self.has_room_for_rows()
+                && !self.downloads.have_rows_failed()
+                && self.imported_kind().is_none()
+                && self.store.read().opens_as_rows()
+        };
+        self.shows_rows() || awaits_plan()
     }
 
     /// Returns whether the panels must follow.
@@ -119,12 +135,10 @@ impl Page {
 
     /// A run that opens with too many events simply scrolls. A user who asks for its rows is told.
     fn report_too_many_rows(&mut self) {
-        if self.store.read().view.detail.chosen_level() == Some(DetailLevel::Overview) {
-            self.store.view(|s| {
-                s.view_mut()
-                    .detail
-                    .choose_level(Some(DetailLevel::Automatic))
-            });
+        let level = self.store.read().view.detail.chosen_level();
+        if matches!(level, DetailLevel::Steps | DetailLevel::Overview) {
+            self.store
+                .view(|s| s.view_mut().detail.choose_level(DetailLevel::Automatic));
             self.notices
                 .error("This run has too many events to be shown as rows.".into());
         }

@@ -1,7 +1,7 @@
 //! The commands that concern only the session.
 
-use lightcone_diagram::Axis;
 use lightcone_diagram::scene::Point;
+use lightcone_diagram::{Axis, DetailLevel};
 use lightcone_spec::ClockLabels;
 use lightcone_trace::explanation::{Explanation, Question};
 use lightcone_trace::{MessageId, NodeId, RecordId};
@@ -80,7 +80,7 @@ pub enum ViewCommand {
     FollowCursor,
     SetClockLabels(ClockLabels),
     SetAxis(Axis),
-    /// Toggles a message kind.
+    /// Toggles the link layer, or a kind of message that a guide or a link has hidden.
     ToggleMessageKind(&'static str),
     /// Collapses or expands a lane.
     ToggleLane(NodeId),
@@ -114,6 +114,7 @@ pub enum ViewCommand {
     ToggleGap(Option<u64>),
     /// Switches between the summary and every event.
     ToggleRoutine,
+    SetDetail(DetailLevel),
     /// Switches between the rows and the time axis.
     ToggleRows,
     /// Chooses the part of the rows that is painted, in pixels from their upper edge.

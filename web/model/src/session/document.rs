@@ -19,6 +19,7 @@ mod script;
 mod script_editing;
 pub(super) mod step_texts;
 pub(super) mod undo;
+pub(super) mod visibility;
 
 use super::{BranchId, BranchTree, Comparison, Session, WorkLink};
 use debugger::{Debugger, HandlerCache};

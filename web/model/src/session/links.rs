@@ -29,12 +29,13 @@ pub(crate) const CLOCK_LABEL_NAMES: [(ClockLabels, &str); 5] = [
     (ClockLabels::Both, "both"),
     (ClockLabels::Own, "own"),
 ];
-/// Levels of detail by their names in a link. `None` shows every event.
-pub(crate) const DETAIL_NAMES: [(Option<DetailLevel>, &str); 4] = [
-    (None, "1"),
-    (Some(DetailLevel::Summary), "0"),
-    (Some(DetailLevel::Overview), "overview"),
-    (Some(DetailLevel::Automatic), "auto"),
+/// Levels of detail by their names in a link.
+pub(crate) const DETAIL_NAMES: [(DetailLevel, &str); 5] = [
+    (DetailLevel::EveryEvent, "1"),
+    (DetailLevel::Summary, "0"),
+    (DetailLevel::Automatic, "auto"),
+    (DetailLevel::Steps, "overview"),
+    (DetailLevel::Overview, "bars"),
 ];
 /// Stands for the default window, which depends on the diagram's width.
 const DEFAULT_WINDOW: &str = "usual";
@@ -308,8 +309,8 @@ impl View {
     /// The value of `r`, or an empty text to leave it out. A zoomed view always gets one, because
     /// it would otherwise be read as an older link.
     fn detail_setting(&self) -> &'static str {
-        let is_default = self.detail.chosen_level() == Some(DetailLevel::Automatic)
-            && !self.viewport.is_zoomed();
+        let is_default =
+            self.detail.chosen_level() == DetailLevel::Automatic && !self.viewport.is_zoomed();
         if is_default {
             ""
         } else {
@@ -549,9 +550,7 @@ fn apply_search_setting(s: &mut Viewer, value: Option<&str>) -> bool {
 
 fn apply_detail_setting(s: &mut Viewer, value: Option<&str>) -> bool {
     let parsed = parse_name(&DETAIL_NAMES, value);
-    s.view_mut()
-        .detail
-        .choose_level(parsed.unwrap_or(Some(DetailLevel::default())));
+    s.view_mut().detail.choose_level(parsed.unwrap_or_default());
     parsed.is_some() || value.is_none()
 }
 

@@ -11,6 +11,7 @@ mod fitting;
 mod forecast;
 mod framing;
 mod panels;
+mod planning;
 mod present;
 pub(super) mod question;
 pub(super) mod rows;
@@ -26,9 +27,9 @@ use explanations::Explanations;
 use forecast::Forecast;
 use framing::FramingState;
 use lightcone_diagram::scene::Point;
-use lightcone_diagram::{KeptLanes, Timeline, default_view};
+use lightcone_diagram::{KeptLanes, Timeline, default_clocks, default_view};
 use lightcone_engine::Run;
-use lightcone_spec::{BuiltinScenario, ClockLabels};
+use planning::Plan;
 use present::PresentCache;
 use question::QuestionState;
 use rows::RowsState;
@@ -36,9 +37,6 @@ use selection::Selection;
 use story::StoryState;
 use timeline::TimelineKey;
 use viewport::Viewport;
-
-/// A run with more processes opens without clock labels.
-const LABELLED_PROCESSES_MAX: usize = 10;
 
 pub struct View {
     pub viewport: Viewport,
@@ -61,6 +59,7 @@ pub struct View {
     forecast: Option<Forecast>,
     pub story: StoryState,
     present: PresentCache,
+    plan: Option<Plan>,
     framing: FramingState,
     rows: RowsState,
     timeline: Option<(TimelineKey, Timeline)>,
@@ -73,7 +72,7 @@ impl View {
         viewport.reset_window(run);
         View {
             viewport,
-            detail: DetailSettings::new(initial_clock_labels(document)),
+            detail: DetailSettings::new(default_clocks(run, document.index())),
             lane_settings: LaneSettings::default(),
             card_positions: Vec::new(),
             drawing: false,
@@ -86,6 +85,7 @@ impl View {
             forecast: None,
             story: StoryState::default(),
             present: PresentCache::default(),
+            plan: None,
             framing: FramingState::default(),
             rows: RowsState::default(),
             timeline: None,
@@ -126,21 +126,5 @@ impl View {
         self.detail = previous.detail.clone();
         self.lane_settings = previous.lane_settings.clone();
         self.card_positions.clone_from(&previous.card_positions);
-    }
-}
-
-fn initial_clock_labels(document: &Document) -> ClockLabels {
-    let run = document.run();
-    if document.frame().processes.len() > LABELLED_PROCESSES_MAX {
-        return ClockLabels::None;
-    }
-
-    // Only a lesson opens with the summary's clocks. Other scenarios keep the lab's,
-    // because a course may link to them and refer to those clocks in its text.
-    let builtin = run.scenario().builtin();
-    if builtin.is_some_and(BuiltinScenario::is_lesson) {
-        document.index().summary_clocks(run)
-    } else {
-        document.lab().spec().clocks
     }
 }

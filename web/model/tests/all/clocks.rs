@@ -39,7 +39,7 @@ fn the_note_says_whose_clocks_are_drawn() {
             (ClockLabels::Lamport, "The simulator's Lamport clocks."),
         ] {
             tab.run(Command::View(ViewCommand::SetClockLabels(labels)));
-            assert_contains(&tab.scene().note.text(), title);
+            assert_contains(&tab.scene().footer.note.text(), title);
         }
     }
 }

@@ -297,9 +297,13 @@ fn the_help_has_every_symbol_of_the_legend() {
     for lab in lightcone_labs::native_lab_ids() {
         let tab = Tab::at_end(lab, "intro");
         let help = lightcone_diagram::layout::legend::LegendSymbol::all(tab.session().index());
-        assert!(!tab.scene().legend.is_empty());
+        assert!(!tab.scene().footer.legend.is_empty());
         assert!(
-            tab.scene().legend.iter().all(|entry| help.contains(entry)),
+            tab.scene()
+                .footer
+                .legend
+                .iter()
+                .all(|entry| help.contains(entry)),
             "{lab}"
         );
     }

@@ -479,7 +479,7 @@ impl App {
             HelpTopic::Run
         };
         let symbols = if topic == HelpTopic::File {
-            page.canvases.footer().symbols
+            page.canvases.footer().legend
         } else {
             LegendSymbol::all(page.store.read().index())
         };

@@ -1,13 +1,13 @@
-//! The row under the diagram: the legend, and the note on what is hidden. A click on the note shows
-//! every event.
+//! The row under the diagram: the legend, and the note on what is hidden. A click on a hidden thing
+//! shows it.
 
 use crate::platform;
 use crate::ui::controls::send;
 use lightcone_diagram::layout::legend::LegendSymbol;
+use lightcone_diagram::scene::footer::{Footer, HiddenEntry};
 use lightcone_diagram::scene::theme::Theme;
-use lightcone_model::page::Footer;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::ViewCommand;
+use lightcone_model::session::VisibilityEdit;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
@@ -33,25 +33,29 @@ pub(crate) fn Legend(
             </span>
         }
     };
+    let hidden = |entry: &HiddenEntry| {
+        let show = Command::EditVisibility(VisibilityEdit::Show(entry.elements.clone()));
+        html! {
+            <button title="Click to show" disabled={entry.elements.is_empty()} onclick={send(on_command, show)}>
+                { &entry.text }
+            </button>
+        }
+    };
+
     html! {
-        <div class="diagram-legend">
-            <div role="group" aria-label="Legend">{ for footer.symbols.iter().map(entry) }</div>
-            <p>
-                <span>{ footer.note.remarks.join(" ") }</span>
-                if let Some(hidden) = footer.note.hidden_text() {
-                    <button
-                        title={format!(
-                            "{hidden}. Click to switch between the summary and every \
-                             event."
-                        )}
-                        onclick={send(on_command, ViewCommand::ToggleRoutine)}
-                    >
-                        { hidden }
-                    </button>
-                }
-            </p>
-        </div>
-    }
+            <div class="diagram-legend">
+                <div role="group" aria-label="Legend">{ for footer.legend.iter().map(entry) }</div>
+                <p>
+                    <span>{ footer.note.remarks.join(" ") }</span>
+    if !footer.note.hidden.is_empty() {
+     <span class="hidden-list" role="group" aria-label="Hidden">
+     { "Hidden:" }
+     { for footer.note.hidden.iter().map(hidden) }
+     </span>
+     }
+                </p>
+            </div>
+        }
 }
 
 #[derive(Properties, PartialEq)]

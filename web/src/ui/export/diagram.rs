@@ -6,7 +6,7 @@ use super::preview::{Preview, render_records};
 use super::rows::{SIZES, format_row, list_row};
 use super::words::EditablePreview;
 use crate::platform;
-use crate::ui::controls::choice_row;
+use crate::ui::controls::{choice_row, labelled_row, send};
 use lightcone_base::format::shorten;
 use lightcone_diagram::FigurePreset;
 use lightcone_model::Model;
@@ -15,7 +15,7 @@ use lightcone_model::features::export::{
     figure_steps, is_summarised, lay_out_picture, select_records,
 };
 use lightcone_model::page::command::Command;
-use lightcone_model::session::Session;
+use lightcone_model::session::{Session, ViewCommand};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -68,6 +68,9 @@ pub(super) fn DiagramExport(props: &Props) -> Html {
                 { step_rows(&s, options, on_change) }
                 if options.is_picture() {
                     { size_row(options, on_change) }
+                }
+                if let Some(picture) = (*picture).as_ref().filter(|picture| !picture.figure.fits_page()) {
+                    { shortening_row(&s, picture, on_change, on_command) }
                 }
                 { format_row(options, on_change, true) }
                 { action_buttons(&s, on_change, on_command) }
@@ -128,7 +131,33 @@ fn step_rows(s: &Session, options: ExportOptions, on_change: &OptionsHandle) -> 
     }
 }
 
-/// Only a run's diagram can give up detail to fit half a page.
+/// What would make a figure fit its page. A size never leaves anything out by itself.
+fn shortening_row(
+    s: &Session,
+    picture: &ExportPicture,
+    on_change: &OptionsHandle,
+    on_command: &Callback<Command>,
+) -> Html {
+    let fewer = picture.figure.fitting_steps().map(|(first, last)| {
+        let onclick = on_change.edit(move |next, _| {
+            next.range = ExportRange::Steps;
+            next.steps = (first as u32, last as u32);
+        });
+        html! { <button {onclick}>{ "Fewer steps" }</button> }
+    });
+    let less = s.less_detail().map(|level| {
+        let onclick = send(on_command, ViewCommand::SetDetail(level));
+        html! { <button {onclick} title="Changes the diagram on screen too">{ "Less detail" }</button> }
+    });
+    if fewer.is_none() && less.is_none() {
+        return Html::default();
+    }
+    labelled_row(
+        "Too tall",
+        html! { <div class="group">{ fewer }{ less }</div> },
+    )
+}
+
 fn size_row(options: ExportOptions, on_change: &OptionsHandle) -> Html {
     let [page, column, slide, screen] = SIZES.map(|(size, text)| ((size, false), text));
     let half = ((Some(FigurePreset::Page), true), "Half page");

@@ -3,11 +3,12 @@
 use crate::platform;
 use crate::ui::controls::{Dropdown, checkbox, choice_row, menu_choice, menu_item, send};
 use lightcone_base::format::capitalised;
-use lightcone_diagram::{Axis, LINK_LAYER};
+use lightcone_diagram::{Axis, DetailLevel, LINK_LAYER};
 use lightcone_model::page::command::{Command, LayoutCommand};
 use lightcone_model::page::panel_layout::{MainArea, PanelLayout, PanelSlot};
 use lightcone_model::page::screen::ScreenCommand;
-use lightcone_model::session::{Session, ViewCommand};
+use lightcone_model::session::{Session, ViewCommand, VisibilityEdit};
+use lightcone_scenario::Element;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::NodeId;
 use yew::prelude::*;
@@ -63,56 +64,71 @@ pub(super) fn view_menu(
     let on_detail = send(on_command, ViewCommand::ToggleRoutine);
     let on_rows = send(on_command, ViewCommand::ToggleRows);
     // The link layer is hidden by default, so it does not count.
-    let is_hidden =
-        |kind: &&&str| **kind != LINK_LAYER && s.view.detail.hidden_kinds().contains(kind);
-    let hidden_count =
-        s.index().kinds().iter().filter(is_hidden).count() + s.view.lane_settings.collapsed().len();
+    let linked = s.view.detail.hidden_kinds().iter();
+    let visibility = s.run().scenario().visibility();
+    let hidden_count = linked.filter(|kind| **kind != LINK_LAYER).count()
+        + visibility.hidden.len()
+        + s.view.lane_settings.collapsed().len();
+    let has_bars = s.drawn_detail() == DetailLevel::Overview;
+    let level = if has_bars {
+        DetailLevel::Steps
+    } else {
+        DetailLevel::Overview
+    };
+    let on_bars = send(on_command, ViewCommand::SetDetail(level));
+    let reset = Command::EditVisibility(VisibilityEdit::Reset);
     let zoom = [
         ViewCommand::ZoomAtCursor(1.25),
         ViewCommand::ZoomAtCursor(0.8),
         ViewCommand::Fit,
     ];
     let items = html! {
-        <>
-            { menu_item("Search…", "/", ScreenCommand::Search { open: true }, on_command) }
-            if s.view.offers_rows(&s.document) {
-                { checkbox("Steps as rows", s.shows_rows(), on_rows) }
-            }
-            { checkbox("Every event", !s.view.detail.is_summary(), on_detail) }
-            if has_clocks {
-                <div class="row">
-                    <span>{ "Clocks" }</span>
-                    <div class="segmented" role="group" aria-label="Clocks">
-                        { clock_choices(s, on_command) }
-                    </div>
-                </div>
-            }
-            { choice_row(
-                    "Axis",
-                    &axes,
-                    s.view.viewport.axis(),
-                    on_command.reform(|axis| Command::View(ViewCommand::SetAxis(axis))),
-                ) }
-            { zoom_row(zoom.map(Command::View), "Whole run", on_command) }
-            if s.view.viewport.is_zoomed() {
-                { menu_item(
-                    "Follow the current time",
-                    "f",
-                    ViewCommand::FollowCursor,
-                    on_command,
-                ) }
-            }
-            <hr />
-            { filters(s, on_command) }
-            if let Some(layout) = layout {
-                { layout_items(
-                    layout,
-                    &PanelSlot::ALL.map(|(slot, _, title)| (slot, title)),
-                    on_command,
-                ) }
-            }
-        </>
-    };
+           <>
+               { menu_item("Search…", "/", ScreenCommand::Search { open: true }, on_command) }
+               if s.view.offers_rows(&s.document) {
+                   { checkbox("Steps as rows", s.shows_rows(), on_rows) }
+               }
+               if s.shows_rows() {
+    { checkbox("Rounds as bars", has_bars, on_bars) }
+    }
+               { checkbox("Every event", !s.view.detail.is_summary(), on_detail) }
+               if has_clocks {
+                   <div class="row">
+                       <span>{ "Clocks" }</span>
+                       <div class="segmented" role="group" aria-label="Clocks">
+                           { clock_choices(s, on_command) }
+                       </div>
+                   </div>
+               }
+               { choice_row(
+                       "Axis",
+                       &axes,
+                       s.view.viewport.axis(),
+                       on_command.reform(|axis| Command::View(ViewCommand::SetAxis(axis))),
+                   ) }
+               { zoom_row(zoom.map(Command::View), "Whole run", on_command) }
+               if s.view.viewport.is_zoomed() {
+                   { menu_item(
+                       "Follow the current time",
+                       "f",
+                       ViewCommand::FollowCursor,
+                       on_command,
+                   ) }
+               }
+               <hr />
+               { filters(s, on_command) }
+    if !visibility.is_empty() {
+    { menu_item("Reset what is hidden", "", reset, on_command) }
+    }
+               if let Some(layout) = layout {
+                   { layout_items(
+                       layout,
+                       &PanelSlot::ALL.map(|(slot, _, title)| (slot, title)),
+                       on_command,
+                   ) }
+               }
+           </>
+       };
     view_menu_frame(hidden_count, items)
 }
 
@@ -149,12 +165,19 @@ pub(crate) fn zoom_row(
 
 /// The check boxes for kinds of messages and for lanes.
 fn filters(s: &Session, on_command: &Callback<Command>) -> Html {
+    let hidden = s.hidden_kinds();
     let kind = |&kind: &&'static str| {
-        let onchange = send(on_command, ViewCommand::ToggleMessageKind(kind));
+        let command = if kind == LINK_LAYER || s.view.detail.hidden_kinds().contains(&kind) {
+            Command::View(ViewCommand::ToggleMessageKind(kind))
+        } else if hidden.contains(&kind) {
+            Command::EditVisibility(VisibilityEdit::Show(vec![Element::Kind(kind.into())]))
+        } else {
+            Command::EditVisibility(VisibilityEdit::HideKind(kind))
+        };
         checkbox(
             &capitalised(kind),
-            !s.view.detail.hidden_kinds().contains(&kind),
-            onchange,
+            !hidden.contains(&kind),
+            send(on_command, command),
         )
     };
     let lane = |(node, name): (NodeId, &String)| {

@@ -11,10 +11,11 @@
 
 mod summary;
 
+use crate::index::TrackRow;
 use crate::index::tooltips::band_label;
 use crate::index::tracks::TrackTable;
-use crate::select::lanes::Lane;
 use lightcone_base::format::{capitalised, shorten};
+use lightcone_base::sort::set_of;
 use lightcone_engine::{HintSource, HintedRecord, Run};
 use lightcone_protocol::{TrackHint, TrackOwner};
 use lightcone_spec::Meaning;
@@ -89,8 +90,8 @@ pub(crate) struct HintTable {
     /// Produces the lab's hints. `None` if the lab gives none.
     source: Option<HintSource>,
     pub(crate) run: RunHints,
-    /// Whether the groups share their lanes only in an overview.
-    pub(crate) groups_need_overview: bool,
+    /// Whether the groups' members are what the lab is about, so that they usually have own lanes.
+    pub(crate) groups_are_subject: bool,
     pub(crate) tracks: TrackTable,
     pub(crate) summary: SummaryTable,
     /// The events that the user has named.
@@ -105,6 +106,8 @@ pub(crate) struct HintTable {
     processes: Vec<ProcessHints>,
     /// The current hint of each message, by message id.
     messages: Vec<Rc<MessageHint>>,
+    /// The kinds under which the revealed messages were hidden.
+    former_kinds: BTreeMap<MessageId, &'static str>,
     /// Each distinct hint once, since a long run has a million messages but few kinds.
     distinct_messages: BTreeSet<Rc<MessageHint>>,
     /// The bands of each process, then of each group.
@@ -257,7 +260,7 @@ impl HintTable {
             && self.run.groups.is_empty()
         {
             self.run.groups = vec![group];
-            self.groups_need_overview = true;
+            self.groups_are_subject = true;
         }
         let scenario = run.scenario();
         if let Some(param) = scenario.lab.spec().settings_with(Meaning::DiskTime).next() {
@@ -361,9 +364,10 @@ impl HintTable {
     fn change_message(&mut self, message: MessageId, change: &dyn Fn(&mut MessageHint)) {
         if let Some(hint) = self.message(message) {
             let mut hint = MessageHint::clone(hint);
-            let was_bookkeeping = hint.bookkeeping.is_some();
+            let former_kind = hint.bookkeeping;
             change(&mut hint);
-            if was_bookkeeping && hint.bookkeeping.is_none() {
+            if let (Some(kind), None) = (former_kind, hint.bookkeeping) {
+                self.former_kinds.insert(message, kind);
                 self.revealed.push(message);
             }
             self.messages[message as usize] = self.intern(hint);
@@ -507,6 +511,31 @@ impl HintTable {
         self.records.get(&id)
     }
 
+    /// The kind under which a message is bookkeeping, or was before it turned out to matter.
+    pub(crate) fn bookkeeping_kind(&self, id: MessageId) -> Option<&'static str> {
+        let kind = self.message(id).and_then(|hint| hint.bookkeeping);
+        kind.or_else(|| self.former_kinds.get(&id).copied())
+    }
+
+    /// The kinds of bookkeeping among the messages so far.
+    pub(crate) fn hidden_kinds(&self) -> impl Iterator<Item = &'static str> {
+        let hints = self.distinct_messages.iter();
+        let kinds = set_of(hints.filter_map(|hint| hint.bookkeeping));
+        let is_listed = |kind: &&str| self.summary.names().any(|name| name == *kind);
+        kinds
+            .into_iter()
+            .filter(move |kind| !kind.is_empty() && !is_listed(kind))
+    }
+
+    /// Like [`HintTable::bands`], for one track of a lane.
+    pub(crate) fn track_bands<'a>(
+        &'a self,
+        row: &'a TrackRow,
+        records: &Range<RecordId>,
+    ) -> &'a [BandStart] {
+        starts_among(self.tracks.band_starts(row), records)
+    }
+
     /// If the lab has marked a record as bookkeeping, the plural for such records.
     pub(crate) fn bookkeeping(&self, id: RecordId) -> Option<&'static str> {
         self.bookkeeping.get(id as usize).copied().flatten()
@@ -533,18 +562,6 @@ impl HintTable {
         self.bands
             .get(lane)
             .map_or(&[], |all| starts_among(all, records))
-    }
-
-    /// Like [`HintTable::bands`], for a lane that may be a track.
-    pub(crate) fn lane_bands<'a>(
-        &'a self,
-        lane: &'a Lane,
-        records: &Range<RecordId>,
-    ) -> &'a [BandStart] {
-        match &lane.track {
-            Some(row) => starts_among(self.tracks.band_starts(row), records),
-            None => self.bands(lane.band_slot, records),
-        }
     }
 }
 

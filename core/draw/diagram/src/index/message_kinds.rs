@@ -1,6 +1,7 @@
 //! Message kinds, by which users filter the diagram, and the labels of messages.
 
 use crate::index::DiagramIndex;
+use crate::index::folding::RETRIES;
 use lightcone_engine::Run;
 use lightcone_trace::hints::MessageHint;
 use lightcone_trace::{MessageId, NONE, Record, RecordKind};
@@ -26,6 +27,18 @@ pub fn message_kind_of_record(run: &Run, record: &Record) -> Option<&'static str
         RecordKind::Send | RecordKind::Receive => Some(run.message_kind(record.message)),
         _ => None,
     }
+}
+
+/// The kind by which a diagram lists a message as hidden, and the user hides all like it. It does
+/// not depend on what is drawn.
+pub fn listed_kind(run: &Run, index: &DiagramIndex, message: MessageId) -> &'static str {
+    let table = &index.hints.summary;
+    let retry = table.retries.first_of(message).map(|_| RETRIES);
+    retry
+        .or_else(|| Some(table.plumbing.trip_of(message)?.name))
+        .or_else(|| index.hints.bookkeeping_kind(message))
+        .or_else(|| table.preliminaries.get(&message).copied())
+        .unwrap_or_else(|| run.message_kind(message))
 }
 
 /// The label on the arrow of a message's copy, longest wording first. It may have none.

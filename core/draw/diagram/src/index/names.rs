@@ -1,7 +1,8 @@
-//! The names of events.
+//! The names of events and of their clocks.
 
 use super::DiagramIndex;
 use lightcone_engine::Run;
+use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 
 /// An event's process and its number there: `P2.3`. `None` if the record does not advance a clock.
@@ -34,4 +35,21 @@ pub fn display_event_name(run: &Run, id: RecordId) -> Option<String> {
 pub fn drawn_event_name(run: &Run, index: &DiagramIndex, id: RecordId) -> Option<String> {
     let own = index.drawn_name(id).map(String::from);
     own.or_else(|| display_event_name(run, id))
+}
+
+impl DiagramIndex {
+    /// Says whose clocks these are. Where clocks are the lab's subject, its own and the simulator's
+    /// are the same.
+    pub fn clock_title(&self, labels: ClockLabels) -> Option<&'static str> {
+        Some(match (labels, self.hints.run.features_clocks) {
+            (ClockLabels::None, _) => return None,
+            (ClockLabels::Own, _) => "The protocol's clocks",
+            (ClockLabels::Lamport, true) => "Lamport clocks",
+            (ClockLabels::Vector, true) => "Vector clocks",
+            (ClockLabels::Both, true) => "Lamport and vector clocks",
+            (ClockLabels::Lamport, false) => "The simulator's Lamport clocks",
+            (ClockLabels::Vector, false) => "The simulator's vector clocks",
+            (ClockLabels::Both, false) => "The simulator's Lamport and vector clocks",
+        })
+    }
 }

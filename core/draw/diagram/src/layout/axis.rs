@@ -1,7 +1,8 @@
-//! From a run and a view to a scene: [`Content`] says what is drawn, [`Projection`] where, and
+//! From a run and a view to a scene: [`Drawing`] says what is drawn, [`Projection`] where, and
 //! [`Painter`] how.
 
 mod background;
+mod bars;
 mod cut;
 mod events;
 mod footer;
@@ -28,8 +29,9 @@ use crate::layout::sheet;
 use crate::layout::view::DiagramView;
 use crate::scene::geometry::Orientation;
 use crate::scene::{Point, Rect, Scene};
-use crate::select::drawing::{Content, Side};
+use crate::select::drawing::{Drawing, Side};
 use crate::select::lanes::{Lane, Lanes};
+use crate::select::selection;
 use lightcone_engine::Run;
 use lightcone_split::split_point;
 use lightcone_trace::frame::Frame;
@@ -49,7 +51,7 @@ const OFF_SCREEN: f32 = -1_000.0;
 /// With more marks than this, lanes show density instead. Exports have a higher limit, since
 /// readers cannot zoom in.
 const MARKS_MAX: usize = 3_000;
-pub(crate) const EXPORT_MARKS_MAX: usize = 50_000;
+pub(crate) const EXPORT_MARKS_MAX: usize = selection::MARKS_MAX;
 /// With more arrows than this, all stay straight, since curves would only add to the clutter.
 pub(crate) const ROUTED_ARROWS_MAX: usize = 120;
 
@@ -66,7 +68,7 @@ pub(crate) fn row_height(lanes: &Lanes, spacing: f32) -> f32 {
 
 /// The least height at which labels fit between the lanes of a view.
 pub fn readable_height(run: &Run, index: &DiagramIndex, view: &DiagramView) -> f32 {
-    row_height(&Lanes::of(run, index, view), READABLE_LANE_SPACING)
+    row_height(&view.lanes(run, index), READABLE_LANE_SPACING)
 }
 
 /// The length of the time axis in one row of a view.
@@ -129,7 +131,7 @@ pub(crate) fn lay_out_along_axis(
 }
 
 fn marks_max(view: &DiagramView) -> usize {
-    if view.now_us.or(view.seen_us).is_some() {
+    if view.cursor.now_us.or(view.cursor.seen_us).is_some() {
         MARKS_MAX
     } else {
         EXPORT_MARKS_MAX
@@ -139,7 +141,8 @@ fn marks_max(view: &DiagramView) -> usize {
 /// Whether a view has too many events for marks and arrows, and shows their density instead.
 pub fn is_dense(run: &Run, index: &DiagramIndex, view: &DiagramView) -> bool {
     let (first, end) = visible_records(run.trace(), index, view);
-    Content::select(run, index, view, first..end, marks_max(view)).is_dense
+    view.drawing_of(run, index, first..end, marks_max(view))
+        .is_dense
 }
 
 /// First record that a view shows, and the one after the last.
@@ -149,7 +152,7 @@ pub fn visible_records(
     view: &DiagramView,
 ) -> (RecordId, RecordId) {
     let records = match view.step_rows() {
-        Some(paper) => paper.records.clone(),
+        Some(_) => view.selection.records_in(trace),
         None => Projection::new(trace, index, view, 0.0, 1.0, None).records(),
     };
     (records.start, records.end)
@@ -163,11 +166,11 @@ struct RunRow<'a> {
     view: &'a DiagramView,
     frame: &'a Frame,
     projection: Projection<'a>,
-    content: Content<'a>,
+    drawing: Drawing<'a>,
     painter: Painter,
     plot: Rect,
     is_last_row: bool,
-    /// The place of each of the content's marks.
+    /// The place of each of the drawing's marks.
     spots: Vec<MarkSpot>,
     bands: Vec<BandSpan>,
     /// The sides of partitions in this row, with their boxes.
@@ -188,7 +191,7 @@ impl<'a> RunRow<'a> {
         height: f32,
     ) -> RunRow<'a> {
         let trace = run.trace();
-        let lanes = Lanes::of(run, index, view);
+        let lanes = view.lanes(run, index);
         let is_vertical = view.orientation == Orientation::Down;
 
         // The plot is what the names and the ruler leave.
@@ -220,7 +223,7 @@ impl<'a> RunRow<'a> {
             plot.w,
             is_wrapped.then_some(row),
         );
-        let content = Content::select(run, index, view, projection.records(), marks_max(view));
+        let drawing = view.drawing_of(run, index, projection.records(), marks_max(view));
 
         // Spread the lanes over the plot. A process with several tracks is located at their middle.
         let track_spacing = track_spacing(&lanes, plot.h);
@@ -252,7 +255,7 @@ impl<'a> RunRow<'a> {
             ..painter.scene
         };
         painter.track_spacing = track_spacing;
-        painter.piles_marks = !view.folded || projection.scale.is_none();
+        painter.piles_marks = !view.selection.folded || projection.scale.is_none();
 
         let is_last_row = !is_wrapped || row + 1 == view.rows;
         RunRow {
@@ -262,8 +265,8 @@ impl<'a> RunRow<'a> {
             view,
             frame,
             projection,
-            offending: content.offending_records(),
-            content,
+            offending: drawing.offending_records(),
+            drawing,
             painter,
             plot,
             is_last_row,
@@ -290,9 +293,10 @@ impl<'a> RunRow<'a> {
         self.draw_partitions();
         self.draw_lanes();
         self.outline_partitions();
+        self.draw_folds();
         self.backdrop_len = self.painter.scene.items.len();
 
-        if self.content.is_dense {
+        if self.drawing.is_dense {
             self.draw_density();
             self.label_partitions();
             self.draw_hinted_cuts();
@@ -304,7 +308,7 @@ impl<'a> RunRow<'a> {
         self.write_note();
         self.draw_cursor();
         // On screen, the cut's handles lie on top.
-        if !self.view.footer || self.content.is_dense {
+        if !self.view.footer || self.drawing.is_dense {
             self.draw_cut();
         }
         self.draw_lane_names();
@@ -318,7 +322,7 @@ impl<'a> RunRow<'a> {
 
         self.painter
             .earlier_labels
-            .clone_from(&self.view.earlier_labels);
+            .clone_from(&self.view.cursor.earlier_labels);
 
         // Arrows end at marks, so the marks need their places first, although they lie on top.
         self.place_marks();
@@ -329,6 +333,7 @@ impl<'a> RunRow<'a> {
         let rounds = self.painter.draw_arrows(&lines);
         self.draw_solid_bands();
         self.locate_boots();
+        self.draw_bars();
         self.draw_marks();
         self.draw_messages_in_transit(&lines);
 
@@ -350,6 +355,7 @@ impl<'a> RunRow<'a> {
         }
         self.draw_selection_letters();
         let shown_callouts = self.draw_steps();
+        self.label_bars();
         self.painter.label_narrow_bands();
         self.painter.label_arrows(&lines, &rounds);
         self.draw_notes(&shown_callouts);
@@ -366,7 +372,7 @@ impl<'a> RunRow<'a> {
     }
 
     fn spot_of(&self, id: RecordId) -> Option<&MarkSpot> {
-        self.spots.get(self.content.mark_of(id)?)
+        self.spots.get(self.drawing.mark_of(id)?)
     }
 
     /// Where a record is drawn, or would be. `None` if it has no lane.
@@ -374,13 +380,13 @@ impl<'a> RunRow<'a> {
         if let Some(spot) = self.spot_of(id) {
             return Some(spot.at);
         }
-        let lane = self.content.lanes.of_node(self.trace.record(id).node)?;
+        let lane = self.drawing.lanes.of_node(self.trace.record(id).node)?;
         Some((self.projection.x_of(id), self.lane_y(lane)))
     }
 
     /// The position of the current time. `None` in an export of the whole run.
     fn x_of_now(&self) -> Option<f32> {
-        let now_us = self.view.now_us.or(self.view.seen_us)?;
+        let now_us = self.view.cursor.now_us.or(self.view.cursor.seen_us)?;
         Some(self.projection.x_of_cursor(self.frame.event, now_us))
     }
 }

@@ -31,6 +31,12 @@ pub struct OmittedTexts {
 }
 
 impl OmittedTexts {
+    pub const NONE: OmittedTexts = OmittedTexts {
+        title: false,
+        settings: false,
+        sentences: false,
+        legend: false,
+    };
     /// Everything but the legend.
     pub const CAPTION: OmittedTexts = OmittedTexts {
         title: true,
@@ -50,7 +56,8 @@ impl OmittedTexts {
 pub struct FigureText {
     pub title: String,
     pub settings: String,
-    pub steps: Vec<String>,
+    /// With their numbers.
+    pub steps: Vec<(usize, String)>,
     /// The closing sentence, and those about what the user has marked.
     pub closing: Vec<String>,
 }
@@ -190,10 +197,10 @@ pub(crate) fn add_paragraph(scene: &mut Scene, text: &str) {
 
 /// Adds numbered sentences below a scene, which run down each of its `columns`. Returns the upper
 /// edge of each.
-pub(crate) fn add_steps(scene: &mut Scene, steps: &[&str], columns: usize) -> Vec<f32> {
+pub(crate) fn add_steps(scene: &mut Scene, steps: &[(usize, String)], columns: usize) -> Vec<f32> {
     let top = scene.height;
     let width = scene.width / columns as f32;
-    let wrap = |text: &&str| Font::SMALL.wrap(text, width - INDENT - 2.0 * MARGIN);
+    let wrap = |(_, text): &(usize, String)| Font::SMALL.wrap(text, width - INDENT - 2.0 * MARGIN);
     let paragraphs = Vec::from_iter(steps.iter().map(wrap));
     let height_of = |lines: &Vec<String>| LINE_HEIGHT * lines.len() as f32 + PARAGRAPH_GAP;
     let column_height = paragraphs.iter().map(height_of).sum::<f32>() / columns as f32;
@@ -201,7 +208,7 @@ pub(crate) fn add_steps(scene: &mut Scene, steps: &[&str], columns: usize) -> Ve
     let mut edges = Vec::new();
     let mut bottom = top;
     let mut column = 0;
-    for lines in paragraphs {
+    for (&(number, _), lines) in steps.iter().zip(paragraphs) {
         let middle = scene.height - top + height_of(&lines) / 2.0;
         if middle > column_height && column + 1 < columns {
             column += 1;
@@ -210,7 +217,7 @@ pub(crate) fn add_steps(scene: &mut Scene, steps: &[&str], columns: usize) -> Ve
         let left = MARGIN + width * column as f32;
         edges.push(scene.height - PARAGRAPH_GAP / 2.0);
         let centre = (left + LINE_HEIGHT / 2.0, scene.height + LINE_HEIGHT / 2.0);
-        scene.items.extend(number_badge(centre, edges.len()));
+        scene.items.extend(number_badge(centre, number));
         add_lines(scene, left + INDENT, lines, Font::SMALL);
         scene.height += PARAGRAPH_GAP;
         bottom = bottom.max(scene.height);

@@ -9,15 +9,12 @@ use crate::layout::preset::FigurePreset;
 use crate::layout::rows::{StepLettering, VerticalLayout};
 use crate::layout::view::DiagramView;
 use crate::scene::{Rect, Scene, SceneItem};
-use crate::select::drawing::Content;
 use crate::select::highlights::Highlights;
-use crate::select::overview::losses::explaining_losses;
 use crate::select::words::Words;
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, builder_for_clocks};
 use lightcone_trace::frame::Frame;
 use lightcone_trace::{RecordId, RecordKind};
-use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -46,8 +43,8 @@ pub struct RunFigure {
     /// If the steps are rows: the strip with the lanes' names, and the lower edge of each row.
     names: Option<Range<f32>>,
     row_ends: Vec<f32>,
-    /// The height that the figure would have if it ended after each row.
-    heights_by_step: Vec<f32>,
+    /// Each step's number, and the height that the figure would have if it ended after its row.
+    heights_by_step: Vec<(usize, f32)>,
     /// The records that must be drawn, because a sentence tells them.
     told: Vec<RecordId>,
 }
@@ -62,11 +59,13 @@ impl RunFigure {
         caption: Option<&Caption>,
     ) -> RunFigure {
         let mut view = view.clone();
-        view.excerpt.numbered |= caption.is_some();
-        let story = match view.paper() {
-            Some(paper) => Arc::clone(&paper.story),
-            None if caption.is_some() => Arc::new(builder_for_clocks(run, view.labels).build(run)),
-            None => Arc::default(),
+        view.selection.excerpt.numbered |= caption.is_some();
+        let story = match &view.selection.hindsight {
+            Some(known) if !known.story.steps.is_empty() => Arc::clone(&known.story),
+            _ if caption.is_some() => {
+                Arc::new(builder_for_clocks(run, view.selection.labels).build(run))
+            }
+            _ => Arc::default(),
         };
         let mut heading = Scene {
             width: view.width,
@@ -97,8 +96,8 @@ impl RunFigure {
         };
 
         if let Some(paper) = view.step_rows() {
-            let content = Content::select(run, index, &view, paper.records.clone(), usize::MAX);
-            let layout = VerticalLayout::new(content, paper, caption.is_some());
+            let drawing = view.drawing(run, index, usize::MAX);
+            let layout = VerticalLayout::new(drawing, &view, paper, caption.is_some());
             let body = layout.draw(StepLettering::Drawn);
             if layout.has_sentences() {
                 below.steps.clear();
@@ -126,10 +125,14 @@ impl RunFigure {
         add_footer_of_view(&mut self.scene, run, view);
 
         let text_end = edges.last().copied().unwrap_or(0.0);
-        for (row, row_end) in self.row_ends.iter().enumerate() {
+        let steps = view.selection.excerpt.events.iter();
+        let numbers = steps.filter_map(|event| event.number);
+        for (row, (number, row_end)) in numbers.zip(&self.row_ends).enumerate() {
             let later_text = edges.get(row + 1).map_or(0.0, |edge| text_end - edge);
-            self.heights_by_step
-                .push(self.scene.height - (rows_end - row_end) - later_text);
+            self.heights_by_step.push((
+                number,
+                self.scene.height - (rows_end - row_end) - later_text,
+            ));
         }
         self.breaks = [self.row_ends.clone(), edges].concat();
         // The legend does not get a page of its own.
@@ -201,22 +204,31 @@ impl RunFigure {
         self.exceeded_height().is_none()
     }
 
+    /// If the figure is too tall, the numbers of its first step and of the last that would fit.
+    pub fn fitting_steps(&self) -> Option<(usize, usize)> {
+        let height_max = self.exceeded_height()?;
+        let fitting = self
+            .heights_by_step
+            .iter()
+            .take_while(|(_, height)| *height <= height_max);
+        Some((self.heights_by_step.first()?.0, fitting.last()?.0))
+    }
+
     /// Says how tall the figure is and what would fit, if it is too tall for its page. The
     /// sentence lacks its capital letter and full stop.
     pub fn overflow(&self) -> Option<String> {
-        let height_max = self.exceeded_height()?;
+        self.exceeded_height()?;
         let mut text = format!(
             "the figure is {} mm tall, which is more than {} mm",
             self.height_mm()?.ceil(),
             self.height_max_mm?
         );
-        match self
-            .heights_by_step
-            .partition_point(|height| *height <= height_max)
-        {
-            0 => text += "; a shorter part of the run would fit",
-            1 => text += "; step 1 alone would fit",
-            count => text += &format!("; steps 1 to {count} would fit"),
+        match self.fitting_steps() {
+            None => text += "; a shorter part of the run would fit",
+            Some((first, last)) if first == last => {
+                text += &format!("; step {first} alone would fit")
+            }
+            Some((first, last)) => text += &format!("; steps {first} to {last} would fit"),
         }
         Some(text + ", and a PDF continues on further pages")
     }
@@ -322,24 +334,26 @@ fn figure_text(
     story: &Story,
     caption: &Caption,
 ) -> FigureText {
-    let words = Words::of(run, view);
+    let words = Words::of(run, &view.selection);
     let caption = view.part.as_ref().map_or(caption, |part| &part.caption);
     let outcome = match &view.part {
         Some(part) => Some(&part.outcome),
         None => closes_story(run, index, view, story).then_some(&story.outcome),
     };
     // The view has its steps in the user's words already, but the log needs their originals.
-    if view.phrase_log.is_some() {
+    if view.selection.phrase_log.is_some() {
         for event in Highlights::before_replacements(run, index, story, &run.trace().ids()).events {
             words.sentences(&event.step.says);
         }
     }
-    let steps = view.excerpt.events.iter();
+    let steps = view.selection.excerpt.events.iter();
     let closing = outcome.into_iter().chain(&view.remarks);
     FigureText {
         title: words.sentences(&caption.title),
         settings: words.sentences(&caption.settings),
-        steps: steps.map(|event| event.step.says.clone()).collect(),
+        steps: steps
+            .filter_map(|event| Some((event.number?, event.step.says.clone())))
+            .collect(),
         closing: closing.map(|text| words.sentences(text)).collect(),
     }
 }
@@ -347,7 +361,7 @@ fn figure_text(
 /// The sentences under a diagram.
 #[derive(Default)]
 struct TextBelow {
-    steps: Vec<String>,
+    steps: Vec<(usize, String)>,
     closing: Vec<String>,
 }
 
@@ -371,9 +385,8 @@ impl TextBelow {
             return Vec::new();
         }
         scene.height += BOTTOM_MARGIN;
-        let steps = Vec::from_iter(self.steps.iter().map(String::as_str));
-        let mut edges = add_steps(scene, &steps, columns);
-        if !steps.is_empty() {
+        let mut edges = add_steps(scene, &self.steps, columns);
+        if !self.steps.is_empty() {
             edges.push(scene.height);
         }
         for paragraph in &self.closing {
@@ -397,37 +410,11 @@ fn closes_story(run: &Run, index: &DiagramIndex, view: &DiagramView, story: &Sto
     reaches_end && !is_prepared && index.filter().is_none()
 }
 
-/// The records that the view's automatic steps mention, and the losses that explain them.
-pub(crate) fn told_records(
-    run: &Run,
-    index: &DiagramIndex,
-    view: &DiagramView,
-    story: &Story,
-) -> Vec<RecordId> {
-    let automatic = view
-        .excerpt
-        .events
-        .iter()
-        .filter(|event| event.is_automatic());
-    let mut shown = BTreeSet::from_iter(automatic.filter_map(|event| story.step_at(event.id)));
-    shown.retain(|&step| !story.steps[step].is_folded);
-    let clauses = shown.iter().flat_map(|&step| &story.steps[step].clauses);
-    let mut told = Vec::from_iter(clauses.map(|clause| clause.record));
-
-    // The count of the retries stands for their losses.
-    let retries = &index.hints.summary.retries;
-    let losses = explaining_losses(run, story, shown.iter().copied()).into_iter();
-    let losses = losses.map(|(_, loss)| loss);
-    told.extend(losses.filter(|&loss| retries.futile(run.trace().record(loss).message).is_none()));
-    told.sort_unstable();
-    told
-}
-
 /// The told messages, losses and faults that need a mark or an arrow. A bar stands for those of its
 /// round, and a group's lane for those within the group.
 fn drawable_records(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Vec<RecordId> {
     let trace = run.trace();
-    let lanes = crate::select::lanes::Lanes::of(run, index, view);
+    let lanes = view.lanes(run, index);
     let (first, end) = visible_records(trace, index, view);
     let is_drawable = |&id: &RecordId| {
         let record = trace.record(id);
@@ -439,12 +426,13 @@ fn drawable_records(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Vec<
             (kind, _) => crate::index::changes_status(kind),
         };
         let is_in_bar = view
-            .mode
-            .plan()
+            .selection
+            .plan
+            .as_ref()
             .is_some_and(|plan| plan.bar_of(id).is_some());
         has_shape && !is_in_bar && !index.excludes(id)
     };
-    let told = view.told.iter().copied();
+    let told = view.selection.told.iter().copied();
     told.filter(|id| (first..end).contains(id))
         .filter(is_drawable)
         .collect()

@@ -1,36 +1,30 @@
-//! The planner, which chooses what a figure draws, and its layout along an axis. A run that has no
-//! room there goes down the page; see [`super::paper`].
+//! Fits a selection to the size of a figure, along an axis. One that has no room there goes down the
+//! page; see [`page`]. A size changes the direction and the spacing, but never what is drawn.
 
-mod page;
+pub(crate) mod page;
 
 use crate::index::DiagramIndex;
 use crate::index::axis::Axis;
-use crate::index::filter::RecordFilter;
 use crate::layout::axis::{EXPORT_MARKS_MAX, axis_length, lay_out, row_height};
+use crate::layout::caption::OmittedTexts;
 use crate::layout::caption::{Caption, PartText};
-use crate::layout::figure::told_records;
-use crate::layout::framing::idle_lanes;
 use crate::layout::preset::{FigurePreset, SLIDE_ZOOMS};
 use crate::layout::rows::{Paper, Style};
 use crate::layout::scale::AxisScale;
 use crate::layout::scale::{LabelRoom, Spacing};
 use crate::layout::view::{DiagramView, Mode};
 use crate::scene::geometry::Orientation;
-use crate::select::detail::{DetailChooser, DetailLevel, DetailRequest};
-use crate::select::drawing::Content;
-use crate::select::highlights::Highlights;
-use crate::select::highlights::RangeFinder;
+use crate::select::drawing::Drawing;
 use crate::select::lanes::Lanes;
-use crate::select::steps::KeyEvent;
+use crate::select::pointer::Pointer;
+use crate::select::selection::Selection;
 use crate::select::steps::ResolvedSteps;
 use lightcone_engine::Run;
-use lightcone_engine::story::{Story, builder_for_clocks};
-use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
+use lightcone_engine::story::Story;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use std::collections::BTreeMap;
 use std::ops::Range;
-use std::sync::Arc;
 
 /// A figure fits on an A4 page with its caption.
 const HEIGHT_MAX_MM: f32 = 215.0;
@@ -44,12 +38,11 @@ const CROWDED_SLIDE_ZOOMS: [f32; 4] = [1.15, 1.3, 1.5, 1.75];
 /// Estimates of the height of the footer, and of a caption's title and each of its lines of steps.
 const FOOTER_PX: f32 = 26.0;
 const CAPTION_PX: [f32; 2] = [26.0, 21.0];
-/// Up to this many chosen steps are drawn with all their arrows.
-const CLOSE_UP_STEPS_MAX: u32 = 3;
 /// A figure whose range the user has chosen wraps onto at most this many rows.
 const ROWS_MAX: u8 = 40;
 /// A figure rather takes many pages than drops a clock.
 const CLOCK_ROWS_MAX: u8 = 250;
+const WIDTH_DEFAULT: f32 = 1_200.0;
 /// The widest figure that widening makes, so that it still fits in a PNG.
 const WIDTH_MAX: f32 = 8_000.0;
 /// The factors along and across a linear axis by which a figure grows until its clocks fit.
@@ -68,89 +61,31 @@ const GROWTH: [(f32, f32); 8] = [
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FigureSize {
     Preset(FigurePreset),
-    /// The view's width. If clocks need more, the figure wraps and gets taller.
+    /// The canvas's width. If clocks need more, the figure wraps and gets taller.
     FixedWidth,
-    /// The view's size, or wider if clocks need that.
+    /// The canvas's size, or wider if clocks need that.
     Growing,
 }
 
-/// What a figure is asked to show.
+/// The space for a figure, and the part of its run that it shows.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct FigureRequest {
     pub size: FigureSize,
-    /// In axis units. Without one, the figure shows the scenario's story, or else the whole run.
+    /// The width and height that a size other than a preset starts from. By default, 1,200 pixels and
+    /// what the lanes need.
+    pub canvas: Option<(f32, f32)>,
+    pub axis: Axis,
+    /// In axis units. Without one, the figure shows all that is selected.
     pub range: Option<(f64, f64)>,
-    /// The numbers of the first and the last step to show, in the place of a range. The figure
-    /// counts them from 1 again. See [`ResolvedSteps::records_of`] for those that a run has.
+    /// The numbers of the first and the last step to show, in the place of a range.
     pub steps: Option<(u32, u32)>,
-    /// Whether the figure may leave out what its steps do not tell.
-    pub may_skip: bool,
-    pub shows_steps: bool,
     /// Whether the figure has to leave room for a caption.
     pub has_caption: bool,
-    /// The direction of time, or `None` for the one that suits the run. An overview always goes
-    /// down.
+    pub omitted: OmittedTexts,
+    /// The direction of time. By default it is that of the screen, if the size can hold it.
     pub orientation: Option<Orientation>,
     /// For a page or a column, with the caption. It may be infinite.
     pub height_max_mm: f32,
-}
-
-impl DiagramView {
-    /// A summary of a run with the clocks that its lab starts with, as the base for [`fit_figure`].
-    pub fn summary(run: &Run, index: &DiagramIndex, axis: Axis) -> DiagramView {
-        let whole = DiagramView::whole(1_200.0, run.names().len(), 0.0, 1.0);
-        DiagramView {
-            axis,
-            folded: true,
-            labels: index.summary_clocks(run),
-            ..whole
-        }
-    }
-}
-
-impl DiagramIndex {
-    /// Says whose clocks these are. Where clocks are the lab's subject, its own and the simulator's
-    /// are the same.
-    pub fn clock_title(&self, labels: ClockLabels) -> Option<&'static str> {
-        Some(match (labels, self.hints.run.features_clocks) {
-            (ClockLabels::None, _) => return None,
-            (ClockLabels::Own, _) => "The protocol's clocks",
-            (ClockLabels::Lamport, true) => "Lamport clocks",
-            (ClockLabels::Vector, true) => "Vector clocks",
-            (ClockLabels::Both, true) => "Lamport and vector clocks",
-            (ClockLabels::Lamport, false) => "The simulator's Lamport clocks",
-            (ClockLabels::Vector, false) => "The simulator's vector clocks",
-            (ClockLabels::Both, false) => "The simulator's Lamport and vector clocks",
-        })
-    }
-
-    /// The clocks that a summary starts with. A lab with hints says more with its labels, unless
-    /// clocks are its subject.
-    pub fn summary_clocks(&self, run: &Run) -> ClockLabels {
-        let is_plain = self.hints.is_from_lab() && !self.hints.run.features_clocks;
-        if is_plain {
-            ClockLabels::None
-        } else {
-            run.scenario().lab.spec().clocks
-        }
-    }
-}
-
-/// A horizontal summary in a preset size: everything in `fixed_range`, or else the run's key
-/// events.
-pub fn figure_view(
-    run: &Run,
-    index: &DiagramIndex,
-    axis: Axis,
-    preset: FigurePreset,
-    fixed_range: Option<(f64, f64)>,
-) -> DiagramView {
-    let request = FigureRequest {
-        may_skip: fixed_range.is_none(),
-        orientation: Some(Orientation::Right),
-        ..FigureRequest::story(FigureSize::Preset(preset), fixed_range)
-    };
-    fit_figure(run, index, DiagramView::summary(run, index, axis), request)
 }
 
 impl FigureRequest {
@@ -158,14 +93,15 @@ impl FigureRequest {
     pub const PAGE_HEIGHT_MM: f32 = 240.0;
     pub const HALF_PAGE_HEIGHT_MM: f32 = 120.0;
 
-    /// The steps, with as much around them as fits.
+    /// A figure on the story axis, without a caption.
     pub const fn story(size: FigureSize, range: Option<(f64, f64)>) -> FigureRequest {
         FigureRequest {
             size,
             range,
             steps: None,
-            may_skip: true,
-            shows_steps: true,
+            canvas: None,
+            axis: Axis::Story,
+            omitted: OmittedTexts::NONE,
             has_caption: false,
             orientation: None,
             height_max_mm: FigureRequest::PAGE_HEIGHT_MM,
@@ -173,29 +109,18 @@ impl FigureRequest {
     }
 
     /// The records that the steps or the range ask for.
-    fn records(
-        &self,
-        run: &Run,
-        index: &DiagramIndex,
-        story: &Story,
-        axis: Axis,
-    ) -> Option<Range<RecordId>> {
+    fn records(&self, run: &Run, index: &DiagramIndex, story: &Story) -> Option<Range<RecordId>> {
         if let Some(numbers) = self.steps {
             let steps = ResolvedSteps::with_story(run, story);
             return steps.records_of(run, story, numbers).ok();
         }
-        let bound = |units: f64| index.first_record_after(axis, run.trace(), units);
+        let bound = |units: f64| index.first_record_after(self.axis, run.trace(), units);
         let (from, to) = self.range?;
         Some(bound(from - 0.5)..bound(to).max(bound(from - 0.5)))
     }
 
-    fn is_close_up(&self) -> bool {
-        self.steps
-            .is_some_and(|(first, last)| last.saturating_sub(first) < CLOSE_UP_STEPS_MAX)
-    }
-
     /// `None` unless the figure is for a page or a column.
-    pub(crate) fn paper_preset(&self) -> Option<FigurePreset> {
+    fn paper_preset(&self) -> Option<FigurePreset> {
         match self.size {
             FigureSize::Preset(preset @ (FigurePreset::Page | FigurePreset::Column)) => {
                 Some(preset)
@@ -205,44 +130,15 @@ impl FigureRequest {
     }
 }
 
-/// Chooses the range, the lanes, the size and the spacing of a figure. `base` gives its axis,
-/// detail and clocks.
-pub fn fit_figure(
+/// Chooses the direction, the size and the spacing of a selection's figure.
+pub fn fit_selection(
     run: &Run,
     index: &DiagramIndex,
-    base: DiagramView,
+    selection: Selection,
+    pointer: Pointer,
     request: FigureRequest,
 ) -> DiagramView {
-    let level = if request.may_skip {
-        DetailLevel::Automatic
-    } else {
-        DetailLevel::Summary
-    };
-    fit_story_figure(
-        run,
-        index,
-        base,
-        request,
-        &DetailRequest::new(level, Vec::new()),
-    )
-}
-
-/// Like [`fit_figure`], with a choice between the summary and the overview, and of the steps that
-/// are open.
-pub fn fit_story_figure(
-    run: &Run,
-    index: &DiagramIndex,
-    base: DiagramView,
-    request: FigureRequest,
-    detail: &DetailRequest,
-) -> DiagramView {
-    let story = &Arc::new(if base.folded || request.shows_steps {
-        builder_for_clocks(run, base.labels).build(run)
-    } else {
-        Story::default()
-    });
-    let chooser = DetailChooser::new(run, index, story, detail);
-    Planner::new(&chooser, base, request).fit()
+    Fitter::new(run, index, selection, pointer, request).fit()
 }
 
 /// A width with a number of rows, and the least label room for which it is good enough.
@@ -266,141 +162,65 @@ fn full_canvas(width: f32, rows: u8, label_room: LabelRoom) -> Canvas {
 }
 
 #[derive(Clone)]
-pub(crate) struct Planner<'a> {
-    pub(crate) run: &'a Run,
-    pub(crate) index: &'a DiagramIndex,
-    pub(crate) chooser: &'a DetailChooser<'a>,
+pub(crate) struct Fitter<'a> {
+    run: &'a Run,
+    index: &'a DiagramIndex,
     /// `None` if the figure has no caption.
-    pub(crate) caption: Option<Caption>,
-    pub(crate) request: FigureRequest,
-    pub(crate) view: DiagramView,
-    pub(crate) records: Range<RecordId>,
-    /// Whether the request or a filter has chosen the records.
-    has_own_range: bool,
-    pub(crate) level: DetailLevel,
+    caption: Option<Caption>,
+    request: FigureRequest,
+    view: DiagramView,
 }
 
-impl<'a> Planner<'a> {
-    /// `base` gives the axis, the detail and the clocks.
+impl<'a> Fitter<'a> {
     pub(crate) fn new(
-        chooser: &'a DetailChooser<'a>,
-        base: DiagramView,
+        run: &'a Run,
+        index: &'a DiagramIndex,
+        mut selection: Selection,
+        pointer: Pointer,
         request: FigureRequest,
-    ) -> Planner<'a> {
-        let DetailChooser {
-            run, index, story, ..
-        } = *chooser;
-        let chosen = request.records(run, index, story, base.axis);
-        let filtered = index
-            .filter()
-            .and_then(RecordFilter::ends)
-            .map(|(first, last)| first..last + 1);
-        let requested = chosen.clone().or(filtered);
-        let records = requested.clone().unwrap_or(run.trace().ids());
+    ) -> Fitter<'a> {
+        let story = selection.story();
         let mut part = None;
-        if request.has_caption && index.filter().is_none() {
-            part = chosen.and_then(|records| PartText::of(run, story, &records, base.labels));
+        if let Some(records) = request.records(run, index, &story) {
+            if request.has_caption && index.filter().is_none() {
+                part = PartText::of(run, &story, &records, selection.labels);
+            }
+            selection = selection.within(run, index, records);
         }
+
+        let lanes = run.names().len() - selection.lanes.left_out.len();
         let mut view = DiagramView {
-            excerpt: if request.shows_steps {
-                Highlights::among(run, index, story, &records)
-            } else {
-                Highlights::default()
-            },
-            left_out: index
-                .filter()
-                .map(RecordFilter::excluded_lanes)
-                .unwrap_or_default(),
-            lit: run.cited_records(),
+            selection,
+            pointer,
+            axis: request.axis,
             footer: true,
-            scale: None,
-            mode: Mode::Plain,
+            omitted: request.omitted,
             part,
-            ..base
+            ..DiagramView::whole(WIDTH_DEFAULT, lanes, 0.0, 1.0)
         };
-
-        view.told = told_records(run, index, &view, story);
-
-        let mut planner = Planner {
-            run,
-            index,
-            chooser,
-            caption: request
-                .has_caption
-                .then(|| Caption::of_story(run, story, None)),
-            request,
-            view,
-            records,
-            has_own_range: requested.is_some(),
-            level: DetailLevel::Summary,
-        };
+        (view.width, view.height) = request.canvas.unwrap_or((view.width, view.height));
         if let FigureSize::Preset(preset) = request.size {
-            let view = &mut planner.view;
             view.width = preset.width();
             view.millimetres = Some(preset.width_mm());
-            view.orientation = Orientation::Right;
-        }
-        let expanded = chooser.groups_to_expand_in(&planner.view, request.is_close_up());
-        planner.view.expanded = planner.view.expanded_after_toggling(&expanded);
-        planner.level = chooser.level(&planner.view);
-        if planner.wants_overview() {
-            planner.view.axis = Axis::Story;
-        }
-        planner.omit_start_up();
-        planner
-    }
-
-    /// Whether the figure may leave out what lies before and after an author's steps. That could
-    /// be what the user has marked.
-    pub(crate) fn may_trim(&self) -> bool {
-        let has_marks = !self.view.named.is_empty() || self.view.cut.is_some();
-        !self.has_own_range
-            && !has_marks
-            && self.request.may_skip
-            && self.view.excerpt.is_authored(self.run)
-    }
-
-    /// Leaves out the election with which a group starts, if its members share a lane. The figure
-    /// would have nothing to show for it.
-    fn omit_start_up(&mut self) {
-        let Planner { run, index, .. } = *self;
-        let is_grouped = self.view.expanded.is_empty()
-            && (self.level == DetailLevel::Overview || !index.hints.groups_need_overview);
-        if self.has_own_range || !self.view.folded || !is_grouped {
-            return;
+        } else if request.orientation == Some(Orientation::Down) {
+            view.orientation = Orientation::Down;
         }
 
-        let story = self.chooser.story;
-        let is_start_up = |event: &KeyEvent| {
-            let is_election = |&id: &EpisodeId| {
-                let episode = story.log.episode(id);
-                let node = run.trace().record(episode.first).node;
-                let mut groups = index.hints.run.groups.iter();
-                episode.request.is_none()
-                    && *episode.kind != EpisodeKind::ACTION
-                    && groups.any(|group| group.members.contains(&node))
-            };
-            let step = story.step_at(event.id).map(|step| &story.steps[step]);
-            // A sentence of the user's stays.
-            step.is_some_and(|step| {
-                step.text == event.step.says && step.episodes.iter().all(is_election)
-            })
-        };
-        let events = &mut self.view.excerpt.events;
-        let count = events.iter().take_while(|event| is_start_up(event)).count();
-        if (1..events.len()).contains(&count) {
-            events.drain(..count);
-            self.records.start = events[0].id;
-            self.view.told.retain(|id| self.records.contains(id));
+        let caption = request
+            .has_caption
+            .then(|| Caption::of_story(run, &story, None));
+        Fitter {
+            run,
+            index,
+            caption,
+            request,
+            view,
         }
     }
 
     /// The paper of a figure along an axis.
-    pub(crate) fn paper(&self) -> Paper {
+    fn paper(&self) -> Paper {
         Paper {
-            story: Arc::clone(self.chooser.story),
-            plan: None,
-            records: self.records.clone(),
             height_max_mm: self.height_max_mm(),
             omits_sentences: false,
             has_rows_of_steps: false,
@@ -409,26 +229,20 @@ impl<'a> Planner<'a> {
         }
     }
 
-    fn trim(&mut self) {
-        if self.may_trim() {
-            self.records = RangeFinder::new(&self.content()).story(&self.view.excerpt.events);
-        }
-        self.hide_idle_lanes();
-    }
-
     /// Chooses between a time axis and rows of steps.
     fn fit(mut self) -> DiagramView {
         let is_paper = self.request.paper_preset().is_some();
+        let has_story_axis = self.view.axis == Axis::Story;
+        let is_sideways = self.request.orientation == Some(Orientation::Right);
         // A story that has no room sideways, however many rows it gets, would be a tangle.
-        let is_sideways_story =
-            self.request.may_skip && self.view.axis == Axis::Story && !self.may_go_down();
-        if is_paper && is_sideways_story && !self.fits_along_axis() {
+        if is_paper && has_story_axis && is_sideways && self.is_story() && !self.fits() {
             self.request.orientation = Some(Orientation::Down);
         }
-        if self.may_go_down() {
+
+        if has_story_axis && self.request.orientation != Some(Orientation::Right) {
             let chosen = if is_paper {
                 self.fit_page()
-            } else if self.request.orientation.is_none() && self.is_clear_along_axis() {
+            } else if self.keeps_axis() {
                 None
             } else {
                 self.fit_rows()
@@ -441,49 +255,32 @@ impl<'a> Planner<'a> {
             self.view.orientation = self.request.orientation.unwrap_or_default();
             self.view.mode = Mode::Paper(self.paper());
         }
-        self.trim();
         self.fit_axis()
     }
 
-    pub(crate) fn wants_overview(&self) -> bool {
-        self.chooser.request.level == DetailLevel::Overview && self.level == DetailLevel::Overview
+    /// Whether the figure shows steps, and not a stretch of time.
+    fn is_story(&self) -> bool {
+        self.request.range.is_none()
     }
 
-    fn may_go_down(&self) -> bool {
-        let is_horizontal = self.request.orientation == Some(Orientation::Right);
-        self.view.axis == Axis::Story && (!is_horizontal || self.wants_overview())
+    /// Whether time runs to the right in a figure that is not for paper. A slide is too low for rows.
+    fn keeps_axis(&self) -> bool {
+        let selection = &self.view.selection;
+        let is_slide = self.request.size == FigureSize::Preset(FigurePreset::Slide);
+        self.request.orientation.is_none()
+            && (!selection.wants_rows || (is_slide && !selection.is_tangled && self.fits()))
     }
 
-    fn is_clear_along_axis(&self) -> bool {
-        if self.level != DetailLevel::Automatic {
-            return self.level == DetailLevel::Summary;
-        }
-        let mut summary = self.clone();
-        summary.trim();
-        summary.fits() && !self.chooser.is_tangled(&summary.content())
-    }
-
-    /// Whether the summary has room along an axis, on however many rows the size allows.
-    pub(crate) fn fits_along_axis(&self) -> bool {
-        let mut summary = self.clone();
-        summary.trim();
-        summary.fits()
-    }
-
-    /// The summary in one row of the story axis, if all its words have room there.
-    pub(crate) fn fit_one_row(mut self) -> Option<DiagramView> {
-        if self.level == DetailLevel::Overview {
-            return None;
-        }
-        self.trim();
-        let row = full_canvas(self.view.width, 1, LabelRoom::Readable);
+    /// The drawing in one row of the story axis, if all its words have room there.
+    fn fit_one_row(self) -> Option<DiagramView> {
+        let row = full_canvas(self.view.width, 1, LabelRoom::Tight);
         let row = self.first_fitting(&[row])?;
         Some(self.fit_story_axis(row))
     }
 
     fn fit_axis(self) -> DiagramView {
         if self.view.axis == Axis::Story
-            && (self.request.may_skip || self.content().marks.len() <= EXPORT_MARKS_MAX)
+            && (self.is_story() || self.drawing().marks.len() <= EXPORT_MARKS_MAX)
         {
             let canvas = self.canvas();
             self.fit_story_axis(canvas)
@@ -492,28 +289,16 @@ impl<'a> Planner<'a> {
         }
     }
 
-    fn content(&self) -> Content<'_> {
-        Content::select(
-            self.run,
-            self.index,
-            &self.view,
-            self.records.clone(),
-            usize::MAX,
-        )
+    fn drawing(&self) -> Drawing<'_> {
+        self.view.drawing(self.run, self.index, usize::MAX)
     }
 
     fn lanes(&self) -> Lanes {
-        Lanes::of(self.run, self.index, &self.view)
-    }
-
-    fn hide_idle_lanes(&mut self) {
-        if self.view.folded {
-            self.view.left_out = idle_lanes(&self.content());
-        }
+        self.view.lanes(self.run, self.index)
     }
 
     fn has_clocks(&self) -> bool {
-        self.view.labels != ClockLabels::None || self.view.numbers_events
+        self.view.selection.labels != ClockLabels::None || self.view.selection.numbers_events
     }
 
     /// The distance between lanes that a figure wants, and the least that it accepts.
@@ -533,7 +318,7 @@ impl<'a> Planner<'a> {
     fn slide_room(&self, width: f32) -> f32 {
         let mut caption = CAPTION_PX[0];
         if !self.view.omitted.sentences {
-            caption += CAPTION_PX[1] * self.view.excerpt.events.len().div_ceil(2) as f32;
+            caption += CAPTION_PX[1] * self.view.selection.excerpt.events.len().div_ceil(2) as f32;
         }
         width * 9.0 / 16.0
             - FOOTER_PX
@@ -602,9 +387,10 @@ impl<'a> Planner<'a> {
         let page_px = HEIGHT_MAX_MM * width / preset.width_mm() - FOOTER_PX;
         let rows_on_page = (page_px / row_min).max(1.0) as u8;
 
-        let rows_max = match self.level {
-            DetailLevel::Summary if self.has_clocks() => ROWS_MAX,
-            _ => rows_on_page,
+        let rows_max = if self.has_clocks() {
+            ROWS_MAX
+        } else {
+            rows_on_page
         };
         (1..=rows_max)
             .map(|rows| full_canvas(width, rows, LabelRoom::Readable))
@@ -613,13 +399,10 @@ impl<'a> Planner<'a> {
     }
 
     fn fixed_width_canvases(&self) -> Vec<Canvas> {
-        let rows_max = match self.level {
-            _ if self.view.orientation == Orientation::Down => 1,
-            DetailLevel::Summary if self.has_clocks() || self.request.may_skip => ROWS_MAX,
-            _ if self.request.may_skip && !self.may_go_down() => ROWS_MAX,
-            _ => 1,
-        };
-        let label_room = if self.request.may_skip {
+        let may_wrap =
+            self.view.orientation == Orientation::Right && (self.has_clocks() || self.is_story());
+        let rows_max = if may_wrap { ROWS_MAX } else { 1 };
+        let label_room = if self.is_story() {
             LabelRoom::Tight
         } else {
             LabelRoom::Bare
@@ -631,12 +414,12 @@ impl<'a> Planner<'a> {
 
     /// The first of some canvases on which everything fits.
     fn first_fitting(&self, canvases: &[Canvas]) -> Option<Canvas> {
-        let content = self.content();
-        let mut spacing = Spacing::new(&content, None);
+        let drawing = self.drawing();
+        let mut spacing = Spacing::new(&drawing, &self.view, None);
         let mut view = self.view.clone();
         canvases.iter().copied().find(|&canvas| {
             view.width = canvas.width;
-            let row = axis_length(&content.lanes, &view);
+            let row = axis_length(&drawing.lanes, &view);
             spacing.set_rows(row, canvas.rows > 1);
             spacing.length_min(canvas.label_room) <= canvas.fill * row * f32::from(canvas.rows)
         })
@@ -657,12 +440,7 @@ impl<'a> Planner<'a> {
     fn all_canvases(&self) -> Vec<Canvas> {
         let mut canvases = self.canvases();
         let largest = canvases[canvases.len() - 1];
-        if self.request.may_skip
-            && matches!(
-                self.request.size,
-                FigureSize::Preset(FigurePreset::Column | FigurePreset::Page)
-            )
-        {
+        if self.request.paper_preset().is_some() {
             let rows_max = if self.has_clocks() {
                 CLOCK_ROWS_MAX
             } else {
@@ -685,10 +463,10 @@ impl<'a> Planner<'a> {
     fn fit_story_axis(mut self, canvas: Canvas) -> DiagramView {
         self.view.width = canvas.width;
         self.view.rows = canvas.rows;
-        let content = self.content();
-        let mut spacing = Spacing::new(&content, None);
+        let drawing = self.drawing();
+        let mut spacing = Spacing::new(&drawing, &self.view, None);
 
-        let lanes = content.lanes;
+        let lanes = drawing.lanes;
         if self.request.size == FigureSize::Growing && self.has_clocks() {
             let missing =
                 spacing.length_min(LabelRoom::Tight) * 1.05 - axis_length(&lanes, &self.view);
@@ -735,7 +513,7 @@ impl<'a> Planner<'a> {
                 height(spacing).min(height_max)
             }
             _ if view.orientation == Orientation::Down => view.height,
-            FigureSize::FixedWidth if view.rows == 1 && !view.folded => view.height,
+            FigureSize::FixedWidth if view.rows == 1 && !view.selection.folded => view.height,
             _ => height(spacing.max(70.0)),
         };
     }
@@ -743,7 +521,7 @@ impl<'a> Planner<'a> {
     /// On the time axis and the logical axis, nothing moves. Clocks get room only if the figure is
     /// no preset.
     fn fit_linear_axis(mut self) -> DiagramView {
-        let marks = self.content().marks;
+        let marks = self.drawing().marks;
         let trace = self.run.trace();
         let units = |id: RecordId| self.index.units(self.view.axis, trace, id);
         let marked = marks
@@ -755,7 +533,13 @@ impl<'a> Planner<'a> {
             self.index
                 .end(self.view.axis, self.run.scenario().until_us as f64),
         ));
-        let steps = self.view.excerpt.events.iter().map(|event| units(event.id));
+        let steps = self
+            .view
+            .selection
+            .excerpt
+            .events
+            .iter()
+            .map(|event| units(event.id));
         let (from, to) = steps.fold((from, to), |(from, to), at| (from.min(at), to.max(at)));
         let margin = if to > from {
             (to - from)

@@ -141,14 +141,15 @@ pub fn add_footer(scene: &mut Scene) {
 /// The same in the user's words, unless the view omits its legend.
 pub(crate) fn add_footer_of_view(scene: &mut Scene, run: &Run, view: &DiagramView) {
     if !view.omitted.legend {
-        add_footer_in_words(scene, &Words::of(run, view));
+        add_footer_in_words(scene, &Words::of(run, &view.selection));
     }
 }
 
 /// [`add_footer`] in the user's words.
 pub fn add_footer_in_words(scene: &mut Scene, words: &Words) {
-    let note = words.sentences(&scene.note.text());
-    if std::mem::replace(&mut scene.has_footer, true) || scene.legend.is_empty() && note.is_empty()
+    let note = words.sentences(&scene.footer.note.text());
+    if std::mem::replace(&mut scene.footer.is_drawn, true)
+        || scene.footer.legend.is_empty() && note.is_empty()
     {
         return;
     }
@@ -156,7 +157,7 @@ pub fn add_footer_in_words(scene: &mut Scene, words: &Words) {
     let mut x = MARGIN;
     let mut top = scene.height;
     let baseline = |top: f32| top + ROW_HEIGHT / 2.0 + SMALL_FONT * 0.35;
-    for &(symbol, meaning) in &scene.legend {
+    for &(symbol, meaning) in &scene.footer.legend {
         let mut icon = symbol.icon();
         let meaning = words.label(meaning);
         let width = icon.width + LABEL_GAP + Font::SMALL.width(&meaning);
@@ -182,7 +183,7 @@ pub fn add_footer_in_words(scene: &mut Scene, words: &Words) {
             );
         }
     } else {
-        top -= if scene.legend.is_empty() {
+        top -= if scene.footer.legend.is_empty() {
             ROW_HEIGHT
         } else {
             0.0
@@ -198,13 +199,4 @@ pub fn add_footer_in_words(scene: &mut Scene, words: &Words) {
         }
     }
     scene.height = top + ROW_HEIGHT + 3.0;
-}
-
-/// Says how to read vectors. Of more than `named_max` entries, it names only the outer two.
-pub(crate) fn explain_vectors(names: &[String], named_max: usize) -> String {
-    let entries = match names {
-        [first, .., last] if names.len() > named_max => format!("{first}, …, {last}"),
-        _ => names.join(", "),
-    };
-    format!("Clocks read ({entries}). Bold: changed by this event.")
 }

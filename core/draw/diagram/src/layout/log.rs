@@ -284,7 +284,7 @@ impl LogGeometry {
         let marks = EVENT_MEANINGS
             .into_iter()
             .filter(|(kind, _)| has_kind(*kind));
-        scene.legend = marks
+        scene.footer.legend = marks
             .map(|(kind, meaning)| (LegendSymbol::Event(kind), meaning))
             .collect();
         self.describe_arrows(execution, scene);
@@ -293,9 +293,12 @@ impl LogGeometry {
             .iter()
             .any(|event| self.wrong.contains_key(&event.id))
         {
-            scene.legend.push((LegendSymbol::Violation, "Wrong clock"));
+            scene
+                .footer
+                .legend
+                .push((LegendSymbol::Violation, "Wrong clock"));
         }
-        let remarks = &mut scene.note.remarks;
+        let remarks = &mut scene.footer.note.remarks;
         if execution.clocks == ClockKind::Inferred {
             remarks.push(format!(
                 "The order across lanes follows {}, and is not causal.",
@@ -351,7 +354,7 @@ impl LogRow<'_> {
         for band in &bands {
             painter.draw_band(band);
         }
-        let mut lines = self.arrow_lines(steps, &mut painter.scene.note);
+        let mut lines = self.arrow_lines(steps, &mut painter.scene.footer.note);
         let rounds = painter.draw_arrows(&lines);
         let mut with_text = BTreeSet::new();
         for &n in self.log.events_in(steps) {

@@ -11,6 +11,7 @@
 
 mod arrows;
 mod bands;
+mod bar;
 pub(crate) mod clock;
 mod cut;
 pub mod footprint;
@@ -25,6 +26,7 @@ mod text;
 
 pub use arrows::{ArrowEnd, ArrowLine};
 pub(crate) use bands::BandSpan;
+pub(crate) use bar::{BAR_DOT_RADIUS, BAR_OVERHANG, BAR_THICKNESS};
 pub(crate) use cut::cut_position;
 pub use label_placer::{FORBIDDEN, LabelPlacer};
 pub(crate) use label_placer::{NO_ROUND, Size};

@@ -16,17 +16,15 @@ mod wordings;
 
 use crate::layout::painter::chip_width;
 use crate::layout::screen_rows::{LaneHeading, StepRow};
+use crate::layout::view::DiagramView;
 use crate::scene::Scene;
-use crate::select::drawing::{Content, Mark};
-use crate::select::overview::OverviewPlan;
+use crate::select::drawing::{Drawing, Mark};
 use columns::Columns;
 use graph::{Graph, NodeKey};
 use lightcone_engine::story::Story;
-use lightcone_trace::RecordId;
 use lightcone_trace::hints::Hue;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
-use std::ops::Range;
 use std::sync::Arc;
 use steps::Row;
 
@@ -69,12 +67,8 @@ impl Style {
 }
 
 /// How a figure is fitted to a page.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq)]
 pub struct Paper {
-    pub(crate) story: Arc<Story>,
-    /// `None` if it draws all that a summary does.
-    pub(crate) plan: Option<Arc<OverviewPlan>>,
-    pub(crate) records: Range<RecordId>,
     pub(crate) height_max_mm: f32,
     /// Whether the steps have only their numbers, although there is a caption.
     pub(crate) omits_sentences: bool,
@@ -83,19 +77,6 @@ pub struct Paper {
     pub(crate) style: Style,
     /// How far the repair has pushed events down.
     pub(crate) pushes: BTreeMap<NodeKey, f32>,
-}
-
-impl PartialEq for Paper {
-    fn eq(&self, other: &Paper) -> bool {
-        self.story.steps == other.story.steps
-            && self.plan == other.plan
-            && self.records == other.records
-            && self.height_max_mm == other.height_max_mm
-            && self.omits_sentences == other.omits_sentences
-            && self.has_rows_of_steps == other.has_rows_of_steps
-            && self.style == other.style
-            && self.pushes == other.pushes
-    }
 }
 
 /// The drawn rows, without a legend.
@@ -116,8 +97,10 @@ pub(crate) enum StepLettering {
 
 /// What a view draws, before anything has a height.
 pub(crate) struct VerticalLayout<'a> {
-    content: Content<'a>,
+    drawing: Drawing<'a>,
+    view: &'a DiagramView,
     paper: &'a Paper,
+    story: Arc<Story>,
     columns: Columns,
     rows: Vec<Row>,
     graph: Graph,
@@ -127,12 +110,13 @@ pub(crate) struct VerticalLayout<'a> {
 
 impl<'a> VerticalLayout<'a> {
     pub(crate) fn new(
-        mut content: Content<'a>,
+        mut drawing: Drawing<'a>,
+        view: &'a DiagramView,
         paper: &'a Paper,
         has_caption: bool,
     ) -> VerticalLayout<'a> {
-        let view = content.view;
-        for clock in content.marks.iter_mut().flat_map(|mark| &mut mark.clock) {
+        let story = view.selection.story();
+        for clock in drawing.marks.iter_mut().flat_map(|mark| &mut mark.clock) {
             clock.size = clock.size.min(labels::CLOCK_FONT);
         }
 
@@ -140,17 +124,19 @@ impl<'a> VerticalLayout<'a> {
             && !paper.omits_sentences
             && !view.omitted.sentences
             && view.width >= TEXT_COLUMN_WIDTH_MIN
-            && content.lanes.count() <= LANES_BESIDE_TEXT_MAX;
-        let columns = Columns::new(&content, has_sentences, paper.style);
+            && drawing.lanes.count() <= LANES_BESIDE_TEXT_MAX;
+        let columns = Columns::new(&drawing, view, has_sentences, paper.style);
         if paper.style.is_dense {
-            join_chips(&mut content.marks, columns.pitch);
+            join_chips(&mut drawing.marks, columns.pitch);
         }
 
-        let rows = steps::divide(&content, &paper.story, &columns);
-        let graph = Graph::new(&content, &columns, &rows, paper);
+        let rows = steps::divide(&drawing, &story, &columns);
+        let graph = Graph::new(&drawing, &columns, &rows, view);
         VerticalLayout {
-            content,
+            drawing,
+            view,
             paper,
+            story,
             columns,
             rows,
             graph,

@@ -11,12 +11,8 @@ pub(crate) use items::{HEADING_GAP, HEADING_INDENT};
 pub(crate) use spacing::{LabelRoom, Spacing};
 pub use timeline::{StepHeading, Timeline};
 
-use crate::index::TrackRow;
-use lightcone_trace::MessageId;
 use lightcone_trace::{RecordId, Trace};
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
-use std::sync::Arc;
 
 /// A point on the axis whose position is known.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -47,21 +43,6 @@ pub struct AxisScale {
     pub(crate) records: Range<RecordId>,
     /// Whether equal distances outside the grey columns are equal times.
     pub(crate) is_to_scale: bool,
-    /// Heartbeats and the like have room if they are sent after this time.
-    pub(crate) background_from_us: Option<u64>,
-    /// The tracks that the scale has made room for.
-    pub(crate) tracks: Arc<[TrackRow]>,
-    pub(crate) hindsight: Arc<Hindsight>,
-}
-
-/// What only the whole run shows. A picture of its beginning needs it, so that nothing changes
-/// while the run plays.
-#[derive(Debug, Default, PartialEq)]
-pub(crate) struct Hindsight {
-    /// The folded messages, each with what the legend calls it.
-    pub(crate) folds: BTreeMap<MessageId, &'static str>,
-    /// The short chips that would stand for several things.
-    pub(crate) ambiguous_chips: Arc<BTreeSet<String>>,
 }
 
 /// Follows the line through the knots, which `input` and `output` give coordinates. Beyond the ends
@@ -92,9 +73,6 @@ impl AxisScale {
             silences: Vec::new(),
             records: 0..0,
             is_to_scale: false,
-            background_from_us: None,
-            tracks: Arc::default(),
-            hindsight: Arc::default(),
         }
     }
 

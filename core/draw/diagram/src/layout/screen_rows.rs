@@ -1,25 +1,24 @@
 //! A run on screen as its figure: time runs down, and each step is a row.
 //!
-//! The planner chooses what is drawn, as it does for paper. The rows are laid out once. Playing and
+//! The rows are laid out once. Playing and
 //! scrolling only cut a window from that scene, and veil what has not happened yet.
 
 use crate::index::DiagramIndex;
-use crate::layout::fit::{FigureRequest, FigureSize, Planner};
+use crate::layout::fit::{FigureRequest, FigureSize, Fitter};
 use crate::layout::rows::{Body, StepLettering, VerticalLayout};
 use crate::layout::scale::AxisScale;
 use crate::layout::view::DiagramView;
 use crate::scene::geometry::Orientation;
 use crate::scene::theme::ColourRole;
 use crate::scene::{Point, Rect, Scene, SceneItem, Shape, ShapeOwner};
-use crate::select::detail::{DetailChooser, DetailLevel, DetailRequest};
-use crate::select::drawing::Content;
+use crate::select::pointer::Pointer;
+use crate::select::selection::Selection;
 use lightcone_base::sort::sort_by_key;
 use lightcone_engine::Run;
-use lightcone_engine::story::Story;
 use lightcone_split::split_point;
+use lightcone_trace::MessageId;
 use lightcone_trace::{NodeId, RecordId};
 use std::ops::Range;
-use std::sync::Arc;
 
 /// How much of a later event the veil hides.
 const VEIL_ALPHA: f32 = 0.66;
@@ -115,38 +114,37 @@ pub struct Rows {
 }
 
 impl Rows {
-    /// Lays out a run that has been simulated to its end, with the width, the clocks and the lanes
-    /// of `base`. `None` if it has too many events.
+    /// Lays out a run that has been simulated to its end. `None` if it has too many events.
     #[split_point("rows")]
     pub fn fit(
         run: &Run,
         index: &DiagramIndex,
-        base: DiagramView,
-        story: &Arc<Story>,
+        selection: Selection,
+        width: f32,
         wants_sentences: bool,
     ) -> Option<Rows> {
-        let detail = DetailRequest::new(DetailLevel::Automatic, Vec::new());
-        let chooser = DetailChooser::new(run, index, story, &detail);
         let request = FigureRequest {
             has_caption: wants_sentences,
-            orientation: Some(Orientation::Down),
+            canvas: Some((width, width)),
             ..FigureRequest::story(FigureSize::FixedWidth, None)
         };
-        let view = Planner::new(&chooser, base, request).fit_rows()?;
+        let view = Fitter::new(run, index, selection, Pointer::default(), request).fit_rows()?;
         Rows::draw(run, index, view, wants_sentences)
     }
 
-    /// The same rows with the selection and the rings of `marks`. Of its evidence, only the messages
-    /// that are drawn anyway are highlighted, so that a click moves nothing.
+    /// The same rows with what the user points at. Of the evidence, only the messages that are drawn
+    /// anyway are highlighted, so that a click moves nothing.
     #[split_point("rows", Rows)]
-    pub fn with_marks(&self, run: &Run, index: &DiagramIndex, marks: &DiagramView) -> Option<Rows> {
-        let mut evidence = marks.evidence.clone();
-        evidence.retain(|&id| self.scene.arrows.iter().any(|arrow| arrow.message == id));
+    pub fn with_pointer(
+        &self,
+        run: &Run,
+        index: &DiagramIndex,
+        mut pointer: Pointer,
+    ) -> Option<Rows> {
+        let is_drawn = |&id: &MessageId| self.scene.arrows.iter().any(|arrow| arrow.message == id);
+        pointer.evidence.retain(is_drawn);
         let view = DiagramView {
-            focus: marks.focus,
-            chosen: marks.chosen,
-            ringed: marks.ringed.clone(),
-            evidence,
+            pointer,
             ..self.view.clone()
         };
         Rows::draw(run, index, view, self.has_sentences)
@@ -159,8 +157,8 @@ impl Rows {
         wants_sentences: bool,
     ) -> Option<Rows> {
         let paper = view.step_rows()?;
-        let content = Content::select(run, index, &view, paper.records.clone(), usize::MAX);
-        let layout = VerticalLayout::new(content, paper, wants_sentences);
+        let drawing = view.drawing(run, index, usize::MAX);
+        let layout = VerticalLayout::new(drawing, &view, paper, wants_sentences);
         let has_sentences = layout.has_sentences();
         let Body {
             scene,
@@ -244,8 +242,7 @@ impl Rows {
             labels: self.scene.labels.clone(),
             arrows: self.scene.arrows.clone(),
             lanes: self.scene.lanes.clone(),
-            legend: self.scene.legend.clone(),
-            note: self.scene.note.clone(),
+            footer: self.scene.footer.clone(),
             width: self.scene.width,
             plot: self.scene.plot,
             clip: self.scene.clip,

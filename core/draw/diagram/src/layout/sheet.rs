@@ -170,11 +170,11 @@ fn append_row(scene: &mut Scene, row: Scene, offset: f32) {
         chip.y += dy;
         scene.ballots.push((chip, id));
     }
-    extend_with_new(&mut scene.legend, row.legend);
-    sort_by_key(&mut scene.legend, |(symbol, _)| {
+    extend_with_new(&mut scene.footer.legend, row.footer.legend);
+    sort_by_key(&mut scene.footer.legend, |(symbol, _)| {
         !matches!(symbol, LegendSymbol::Band(_))
     });
-    scene.note.merge(row.note);
+    scene.footer.note.merge(row.footer.note);
     scene.named = (scene.named.0 + row.named.0, scene.named.1 + row.named.1);
     scene.clockless += row.clockless;
     scene.height += row.height;

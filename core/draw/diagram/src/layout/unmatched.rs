@@ -5,6 +5,8 @@ use crate::index::axis::Axis;
 use crate::layout::axis::lay_out;
 use crate::layout::legend::add_footer_in_words;
 use crate::layout::view::DiagramView;
+use crate::select::choices::Choices;
+use crate::select::selection::Selection;
 use crate::select::words::{PhraseLog, Words};
 use lightcone_base::format::{capitalised, replace_words};
 use lightcone_base::json::quote;
@@ -73,14 +75,14 @@ pub fn unmatched_labels(scenario: &Scenario) -> Vec<UnmatchedLabel> {
 fn original_texts(run: &Run) -> Vec<String> {
     let index = DiagramIndex::of(run);
     let log = PhraseLog::default();
-    let view = DiagramView {
-        width: WIDTH_PX,
-        to: index.end(Axis::Story, run.scenario().until_us as f64),
-        phrase_log: Some(log.clone()),
-        ..DiagramView::summary(run, &index, Axis::Story)
-    };
+    let choices = Choices::of(run, &index);
+    let end = index.end(Axis::Story, run.scenario().until_us as f64);
+    let mut view = DiagramView::whole(WIDTH_PX, run.names().len(), 0.0, end);
+    view.axis = Axis::Story;
+    view.selection = Selection::unplanned(run, &index, &choices);
+    view.selection.phrase_log = Some(log.clone());
     let mut scene = lay_out(run, &index, &view, &run.frame());
-    add_footer_in_words(&mut scene, &Words::of(run, &view));
+    add_footer_in_words(&mut scene, &Words::of(run, &view.selection));
     let phrases = log.0.take().into_values().flatten();
     let mut texts = Vec::from_iter(phrases.map(|phrase| phrase.original));
 

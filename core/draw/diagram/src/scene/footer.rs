@@ -1,5 +1,6 @@
 //! What a scene records for its footer. The layout draws it.
 
+use lightcone_scenario::Element;
 use lightcone_trace::RecordKind;
 use lightcone_trace::hints::BandKey;
 
@@ -20,14 +21,43 @@ pub enum LegendSymbol {
 pub struct DiagramNote {
     /// Whole sentences, such as "Not to scale."
     pub remarks: Vec<String>,
-    /// Plurals, such as "heartbeats".
-    pub hidden: Vec<String>,
+    pub hidden: Vec<HiddenEntry>,
+}
+
+/// Something that a diagram hides.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HiddenEntry {
+    /// Such as "heartbeats (48)".
+    pub text: String,
+    /// What to show so that it is drawn.
+    pub elements: Vec<Element>,
+}
+
+impl From<&str> for HiddenEntry {
+    /// Something that cannot be brought back.
+    fn from(text: &str) -> HiddenEntry {
+        HiddenEntry {
+            text: text.into(),
+            elements: Vec::new(),
+        }
+    }
+}
+
+/// What stands under a diagram.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Footer {
+    /// The symbols that the picture uses, with their meanings.
+    pub legend: Vec<(LegendSymbol, &'static str)>,
+    pub note: DiagramNote,
+    /// Whether the scene has its shapes already.
+    pub is_drawn: bool,
 }
 
 impl DiagramNote {
-    /// "Hidden: heartbeats, disk writes"; `None` if nothing is.
+    /// "Hidden: heartbeats (48), disk writes (3)"; `None` if nothing is.
     pub fn hidden_text(&self) -> Option<String> {
-        (!self.hidden.is_empty()).then(|| format!("Hidden: {}", self.hidden.join(", ")))
+        let texts = Vec::from_iter(self.hidden.iter().map(|entry| entry.text.as_str()));
+        (!texts.is_empty()).then(|| format!("Hidden: {}", texts.join(", ")))
     }
 
     pub fn text(&self) -> String {

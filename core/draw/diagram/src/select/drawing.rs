@@ -1,10 +1,10 @@
-//! Chooses the marks and arrows of a view. A summary hides bookkeeping, and gives each step of a
+//! Lists the marks and arrows of a selection. A summary hides bookkeeping, and gives each step of a
 //! process one mark.
 //!
 //! A *step* here is one input of a process, such as a receive or a timeout, with its effects. A
-//! *summary* is a view with `folded` set. An *overview* also has a plan, which lists the records to
+//! *summary* is a selection with `folded` set. An *overview* also has a plan, which lists the records to
 //! draw and replaces whole rounds of messages with *bars*. A *chip* is a mark that contains text.
-//! *Pinned* records and messages are drawn even where the view would hide others of their kind.
+//! *Pinned* records and messages are drawn even where the selection would hide others of their kind.
 
 mod arrows;
 mod clocks;
@@ -12,35 +12,36 @@ mod columns;
 mod folds;
 mod marking;
 mod notes;
+mod omissions;
 mod partitions;
+mod visibility;
 
+pub(crate) use clocks::Clock;
 pub use clocks::mark_changes;
-pub(crate) use notes::DrawnSymbols;
+pub(crate) use notes::explain_vectors;
+pub(crate) use omissions::Omission;
 pub(crate) use partitions::Side;
 
 use crate::index::DiagramIndex;
 use crate::index::causes::trigger_of;
 use crate::index::folding::Unfolded;
-use crate::index::message_kinds::LINK_LAYER;
 use crate::index::{Arrow, RecordHints, SubjectId, changes_status, has_mark};
-use crate::layout::painter::clock::Clock;
-use crate::layout::view::DiagramView;
 use crate::select::lanes::Lanes;
 use crate::select::overview::OverviewPlan;
+use crate::select::pointer::Pointer;
+use crate::select::selection::{Background, Selection};
 use crate::select::words::Words;
 use lightcone_base::format::shorten;
 use lightcone_base::sort::{set_of, sort_by_key};
 use lightcone_engine::Run;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
-use lightcone_trace::{MessageId, NONE, Record, RecordId, RecordKind, Trace};
+use lightcone_trace::{MessageId, RecordId, RecordKind, Trace};
 use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 use std::ops::Range;
 use std::rc::Rc;
 
-/// The reason for hiding a message between processes that share a lane.
-const WITHIN_GROUP: &str = "traffic within a group";
 const NOTE_CHARS_MAX: usize = 28;
 
 /// One mark on a lane.
@@ -72,19 +73,11 @@ pub(crate) struct Mark {
 pub(crate) struct MarkBar {
     /// The lanes that took part, ascending.
     pub(crate) lanes: Vec<usize>,
-    /// The lane that sent the message after which the bar is named.
+    /// The lane that has started the round.
     pub(crate) initiator: Option<usize>,
     pub(crate) hue: Hue,
-}
-
-/// Whether a view draws a message or a record.
-#[derive(Clone, Copy)]
-enum Visibility {
-    Drawn,
-    /// Hidden, and the note under the diagram does not mention it.
-    Hidden,
-    /// Hidden, and the note lists it under this name, such as "disk writes".
-    HiddenAs(&'static str),
+    /// What the round is, longest wording first.
+    pub(crate) wordings: Vec<String>,
 }
 
 /// A message, a copy of one, or a link-layer frame that has ended.
@@ -109,26 +102,23 @@ pub(crate) struct UnreceivedMessage<'a> {
     pub(crate) hint: &'a MessageHint,
 }
 
-/// What a view shows of a range of records.
-pub(crate) struct Content<'a> {
+/// What a selection draws of a range of records.
+pub(crate) struct Drawing<'a> {
     pub(crate) run: &'a Run,
     pub(crate) trace: &'a Trace,
     pub(crate) index: &'a DiagramIndex,
-    pub(crate) view: &'a DiagramView,
-    plan: Option<&'a OverviewPlan>,
+    pub(crate) selection: &'a Selection,
+    pub(crate) pointer: &'a Pointer,
+    pub(crate) plan: Option<&'a OverviewPlan>,
     /// The only records that may be drawn besides the `additions`, sorted. `None` stands for all.
     candidates: Option<&'a [RecordId]>,
     pub(crate) words: Words,
-    /// The event whose past and future are shown.
-    pub(crate) focus: Option<RecordId>,
     pub(crate) lanes: Lanes,
     pub(crate) records: Range<RecordId>,
     /// In the order of the trace.
     pub(crate) marks: Vec<Mark>,
     /// In the order of their ends.
     pub(crate) arrows: Vec<Transmission>,
-    /// The names under which the note lists what is hidden, such as "timers".
-    pub(crate) hidden: Vec<&'static str>,
     /// Whether there are too many marks to draw. The lists are then incomplete.
     pub(crate) is_dense: bool,
     pinned: Vec<RecordId>,
@@ -143,21 +133,22 @@ pub(crate) struct Content<'a> {
     retry_counts: BTreeMap<RecordId, String>,
 }
 
-impl<'a> Content<'a> {
+impl<'a> Drawing<'a> {
     pub(crate) fn select(
         run: &'a Run,
         index: &'a DiagramIndex,
-        view: &'a DiagramView,
+        selection: &'a Selection,
+        pointer: &'a Pointer,
         records: Range<RecordId>,
         marks_max: usize,
     ) -> Self {
         let trace = run.trace();
-        let pinned = view.pinned_records(trace, index);
-        let lanes = Lanes::of(run, index, view);
-        let plan = view.mode.plan().map(|plan| &**plan);
+        let pinned = selection.pinned_records(trace, index, pointer);
+        let lanes = Lanes::of(run, index, selection, pointer);
+        let plan = selection.plan.as_deref();
 
-        let mut unfolded = folds::unfolded_in(trace, index, view, &pinned);
-        let mut pinned_messages = messages_to_pin(run, index, view, &lanes, &pinned);
+        let mut unfolded = folds::unfolded_in(trace, index, selection, pointer, &pinned);
+        let mut pinned_messages = messages_to_pin(run, index, selection, pointer, &lanes, &pinned);
         let joins_lanes = |&id: &MessageId| {
             lanes.of_node(trace.message(id).from) != lanes.of_node(trace.message(id).to)
         };
@@ -169,10 +160,10 @@ impl<'a> Content<'a> {
 
         let candidates = match plan {
             Some(plan) => Some(&plan.records[..]),
-            None if view.skips_background() => Some(&index.foreground[..]),
+            None if selection.skips_background() => Some(&index.foreground[..]),
             None => None,
         };
-        let causes = causes_of_pinned(trace, index, view, &pinned);
+        let causes = causes_of_pinned(trace, index, selection, &pinned);
         let mut additions = pinned.clone();
         if candidates.is_some() {
             for &id in pinned_messages.iter().chain(&causes) {
@@ -180,22 +171,19 @@ impl<'a> Content<'a> {
             }
         }
 
-        let mut content = Content {
+        let mut drawing = Drawing {
             run,
             trace,
             index,
-            view,
+            selection,
+            pointer,
             plan,
             candidates,
-            words: Words::of(run, view),
-            focus: view
-                .focus
-                .filter(|&id| id < trace.len() && trace.record(id).stamp != NONE),
+            words: Words::of(run, selection),
             lanes,
             records,
             marks: Vec::new(),
             arrows: Vec::new(),
-            hidden: Vec::new(),
             is_dense: false,
             pinned,
             pinned_messages,
@@ -204,29 +192,28 @@ impl<'a> Content<'a> {
             unfolded,
             retry_counts: BTreeMap::new(),
         };
-        content.retry_counts = content.count_retries();
-        content.additions.extend(content.retry_counts.keys());
-        content.additions.sort_unstable();
-        content.additions.dedup();
+        drawing.retry_counts = drawing.count_retries();
+        drawing.additions.extend(drawing.retry_counts.keys());
+        drawing.add_shown_kinds();
+        drawing.additions.sort_unstable();
+        drawing.additions.dedup();
 
-        content.select_marks(marks_max);
-        if !content.is_dense {
-            content.select_arrows();
-            clocks::add_clocks(run, index, view, &mut content.marks);
-            for mark in &mut content.marks {
+        drawing.select_marks(marks_max);
+        if !drawing.is_dense {
+            drawing.select_arrows();
+            drawing.add_clocks();
+            for mark in &mut drawing.marks {
                 let texts = [
                     &mut mark.chip,
                     &mut mark.note,
                     &mut mark.callout,
                     &mut mark.column,
                 ];
-                content.words.reword(texts.into_iter().flatten());
+                drawing.words.reword(texts.into_iter().flatten());
             }
-            if view.has_columns() {
-                columns::join_simultaneous(trace, &mut content.marks);
-            }
+            columns::join_simultaneous(trace, &mut drawing.marks);
         }
-        content
+        drawing
     }
 
     /// The position in `marks` of the mark that stands for a record.
@@ -309,7 +296,10 @@ impl<'a> Content<'a> {
 
     /// The time after which a timeline draws bookkeeping too: the start of its *tail*.
     fn tail_start_us(&self) -> Option<u64> {
-        self.view.scale.as_ref()?.background_from_us
+        match self.selection.background {
+            Background::DrawnAfter(us) => Some(us),
+            Background::Read | Background::Skipped => None,
+        }
     }
 
     /// Whether a message is one of the latest heartbeats of a timeline. A reply leaves the tail
@@ -325,82 +315,19 @@ impl<'a> Content<'a> {
             question.unwrap_or(message).sent_us > start_us
         })
     }
-
-    pub(crate) fn shows_message(&self, id: MessageId) -> bool {
-        matches!(self.message_visibility(id), Visibility::Drawn)
-    }
-
-    /// The first rule that applies decides.
-    fn message_visibility(&self, id: MessageId) -> Visibility {
-        let view = self.view;
-        let message = self.trace.message(id);
-        let hint = self.index.hints.message(id);
-        let bookkeeping = if view.folded && !self.is_in_tail(id) {
-            hint.and_then(|hint| hint.bookkeeping)
-        } else {
-            None
-        };
-
-        // Even a pinned message needs a lane at each end.
-        let (Some(from), Some(to)) = (
-            self.lanes.of_node(message.from),
-            self.lanes.of_node(message.to),
-        ) else {
-            return bookkeeping.map_or(Visibility::Hidden, Visibility::HiddenAs);
-        };
-        if let Some(name) = self.fold_of(id)
-            && from != to
-        {
-            return Visibility::HiddenAs(name);
-        }
-        if self.pinned_messages.binary_search(&id).is_ok() {
-            return Visibility::Drawn;
-        }
-
-        let hides_some_kinds = view.hidden.iter().any(|kind| *kind != LINK_LAYER);
-        if hides_some_kinds && view.hidden.contains(&self.run.message_kind(id)) {
-            return Visibility::HiddenAs(self.run.message_kind(id));
-        }
-        if from == to && message.from != message.to {
-            return Visibility::HiddenAs(WITHIN_GROUP);
-        }
-
-        if self.causes.contains(&id) {
-            return Visibility::Drawn;
-        }
-
-        // An overview has already chosen its messages, so the rules of a summary do not apply.
-        if let Some(plan) = self.plan {
-            return if plan.shows_message(id) {
-                Visibility::Drawn
-            } else {
-                Visibility::Hidden
-            };
-        }
-
-        if let Some(name) = bookkeeping
-            && !self.index.hidden_causes.contains(&id)
-        {
-            return Visibility::HiddenAs(name);
-        }
-        let is_faint = hint.is_some_and(|hint| hint.stroke == Stroke::Faint);
-        if view.folded && view.hides_faint && is_faint {
-            return Visibility::HiddenAs("minor replies");
-        }
-        Visibility::Drawn
-    }
 }
 
 /// The messages that are drawn even if they are bookkeeping.
 fn messages_to_pin(
     run: &Run,
     index: &DiagramIndex,
-    view: &DiagramView,
+    selection: &Selection,
+    pointer: &Pointer,
     lanes: &Lanes,
     pinned: &[RecordId],
 ) -> Vec<MessageId> {
     let trace = run.trace();
-    let mut messages = view.pinned_messages(trace, pinned);
+    let mut messages = selection.pinned_messages(trace, pointer, pinned);
 
     // A message that is delayed or starts a step is drawn even if it is bookkeeping, but it does
     // not open a group.
@@ -412,7 +339,7 @@ fn messages_to_pin(
     for id in delayed.chain(receives.map(|record| record.message)) {
         let message = trace.message(id);
         let joins_lanes = lanes.of_node(message.from) != lanes.of_node(message.to);
-        if joins_lanes && !view.hidden.contains(&run.message_kind(id)) {
+        if joins_lanes && !selection.hidden.contains(&run.message_kind(id)) {
             messages.push(id);
         }
     }
@@ -424,13 +351,13 @@ fn messages_to_pin(
 fn causes_of_pinned(
     trace: &Trace,
     index: &DiagramIndex,
-    view: &DiagramView,
+    selection: &Selection,
     pinned: &[RecordId],
 ) -> BTreeSet<MessageId> {
     let mut causes = BTreeSet::new();
     // A plan has selected what is told, and what was pinned when it was made.
-    let plan = view.mode.plan();
-    let told: &[RecordId] = if plan.is_some() { &[] } else { &view.told };
+    let plan = selection.plan.as_deref();
+    let told: &[RecordId] = if plan.is_some() { &[] } else { &selection.told };
     for &id in pinned.iter().chain(told).filter(|&&id| id < trace.len()) {
         let record = trace.record(id);
         let mut effect = id;
@@ -439,7 +366,7 @@ fn causes_of_pinned(
             effect = trace.message(message).send;
         } else if record.kind == RecordKind::Send
             && record.sent_messages().all(|id| index.hints.is_hidden(id))
-            && view.told.binary_search(&id).is_ok()
+            && selection.told.binary_search(&id).is_ok()
         {
             causes.extend(record.sent_messages());
         } else if record.kind == RecordKind::Receive && pinned.contains(&id) {
@@ -463,7 +390,7 @@ fn starts_step(kind: RecordKind) -> bool {
     matches!(kind, Boot | Request | Receive | Timeout) || changes_status(kind)
 }
 
-impl Content<'_> {
+impl Drawing<'_> {
     fn select_marks(&mut self, marks_max: usize) {
         let Range { start: mut id, end } = self.records;
         while let Some(first) = self.next_step(id)
@@ -538,7 +465,10 @@ impl Content<'_> {
         let mut lanes = Vec::from_iter(bar.members.iter().filter_map(track));
         sort_by_key(&mut lanes, |&lane| lane);
         lanes.dedup();
+        let mut wordings = bar.wordings.clone();
+        self.words.reword_wordings(&mut wordings);
         (lanes.len() > 1).then_some(MarkBar {
+            wordings,
             lanes,
             initiator: track(&bar.members[0]),
             hue: bar.hue,
@@ -547,79 +477,6 @@ impl Content<'_> {
 
     pub(crate) fn is_pinned(&self, id: RecordId) -> bool {
         self.pinned.binary_search(&id).is_ok()
-    }
-
-    /// Lists a name in the note under the diagram. A lab may have supplied an empty one.
-    fn note_hidden(&mut self, name: &'static str) {
-        if !name.is_empty() && !self.hidden.contains(&name) {
-            self.hidden.push(name);
-        }
-    }
-
-    /// Lists a hidden item in the note if it has a name. Returns whether the item is drawn.
-    fn admit(&mut self, visibility: Visibility) -> bool {
-        if let Visibility::HiddenAs(name) = visibility {
-            self.note_hidden(name);
-        }
-        matches!(visibility, Visibility::Drawn)
-    }
-
-    /// Like [`Self::admit`], for a record. A send is drawn if any of its messages is.
-    fn admit_record(&mut self, id: RecordId, record: &Record) -> bool {
-        if record.kind != RecordKind::Send {
-            return self.admit(self.record_visibility(id, record));
-        }
-
-        // Visit every message, so that the note lists all the hidden ones.
-        let mut is_drawn = false;
-        for message in record.sent_messages() {
-            is_drawn |= self.admit(self.message_visibility(message));
-        }
-        is_drawn
-    }
-
-    /// Whether a record other than a send is drawn for its own sake. If it is not, it may still
-    /// get a mark from [`Self::place_unmarked`].
-    fn record_visibility(&self, id: RecordId, record: &Record) -> Visibility {
-        if self.is_left_out(id) {
-            return Visibility::Hidden;
-        }
-
-        let is_summary = self.view.folded;
-        match record.kind {
-            RecordKind::Receive => self.message_visibility(record.message),
-            RecordKind::Link => {
-                if !self.view.hidden.contains(&LINK_LAYER) || self.is_pinned(id) {
-                    Visibility::Drawn
-                } else if is_summary {
-                    Visibility::HiddenAs("link-layer frames")
-                } else {
-                    Visibility::Hidden
-                }
-            }
-            _ if !is_summary => Visibility::Drawn,
-            RecordKind::Local | RecordKind::Deliver => {
-                if self.is_pinned(id) && record.kind.ticks() {
-                    return Visibility::Drawn;
-                }
-                let bookkeeping = self.index.hints.bookkeeping(id);
-                bookkeeping.map_or(Visibility::Drawn, Visibility::HiddenAs)
-            }
-            kind if changes_status(kind) => Visibility::Drawn,
-            RecordKind::State => {
-                // Without hints or bands, nothing else would show a change of state.
-                let is_plain = !self.index.hints.is_from_lab() && self.trace.bands.is_empty();
-                if is_plain && self.run.scenario().lab.spec().diagram.mark_states {
-                    Visibility::Drawn
-                } else {
-                    Visibility::Hidden
-                }
-            }
-            RecordKind::Persist if !self.lanes.is_grouped(record.node) => {
-                Visibility::HiddenAs("disk writes")
-            }
-            _ => Visibility::Hidden,
-        }
     }
 
     /// Adds the marks for one input of a process and its effects.
@@ -636,14 +493,14 @@ impl Content<'_> {
             }
 
             // An event with a name always gets an ordinary mark of its own to carry that name.
-            let is_named =
-                self.run.event_name(id).is_some() || self.view.named.binary_search(&id).is_ok();
+            let is_named = self.run.event_name(id).is_some()
+                || self.selection.named.binary_search(&id).is_ok();
             if !is_named {
                 if let Some(bar) = self.bar(id) {
                     self.marks.push(self.new_bar_mark(id, lane, &step, bar));
                     continue;
                 }
-                if !self.admit_record(id, record) {
+                if !self.shows_record(id, record) {
                     unmarked.push(id);
                     continue;
                 }
@@ -652,7 +509,7 @@ impl Content<'_> {
             // A send can share the mark of the receive or send before it, so that a request and
             // its answer meet in one point.
             let may_share =
-                self.view.shares_marks() && !is_named && record.kind == RecordKind::Send;
+                self.selection.shares_marks() && !is_named && record.kind == RecordKind::Send;
             let track = self.lanes.track_of(lane, self.subject(id, &step));
             let step_marks = &mut self.marks[first_mark..];
             if may_share
@@ -670,7 +527,7 @@ impl Content<'_> {
             self.marks.push(mark);
         }
 
-        if self.view.folded {
+        if self.selection.folded {
             self.place_unmarked(&step, first_mark, &unmarked);
         }
     }
@@ -681,13 +538,13 @@ impl Content<'_> {
 
     /// Whether a record decides an election within a group, whose row would otherwise be empty.
     fn decides_hidden_election(&self, id: RecordId) -> bool {
-        let Some(paper) = self.view.step_rows() else {
+        let Some(hindsight) = &self.selection.hindsight else {
             return false;
         };
-        let log = &paper.story.log;
+        let log = &hindsight.story.log;
         let episode = log.owner(id).map(|episode| log.episode(episode));
         self.lanes.is_grouped(self.trace.record(id).node)
-            && !self.view.excerpt.is_authored(self.run)
+            && !self.selection.excerpt.is_authored(self.run)
             && !self.is_left_out(id)
             && self.hints(id).is_some_and(|hints| hints.callout.is_some())
             && episode.is_some_and(|episode| {
@@ -773,8 +630,6 @@ impl Content<'_> {
                 mark.kind = RecordKind::Link;
             }
             self.marks.insert(first_mark, mark);
-        } else if is_timeout && !has_marks && !self.lanes.all[lane].is_group {
-            self.note_hidden("timers");
         }
         if self.marks.len() == first_mark {
             return;
@@ -795,7 +650,7 @@ impl Content<'_> {
     /// With clocks, a timeout that is drawn at all needs its own mark, because it has its own
     /// clock.
     fn timeout_shows_clock(&self, id: RecordId, step_has_marks: bool) -> bool {
-        if self.is_left_out(id) || self.view.labels == ClockLabels::None {
+        if self.is_left_out(id) || self.selection.labels == ClockLabels::None {
             return false;
         }
         self.is_pinned(id) || (step_has_marks && !self.index.is_routine(id))
@@ -807,7 +662,7 @@ impl Content<'_> {
         if self.index.is_routine(id) || self.index.hints.bookkeeping(id).is_some() {
             return false;
         }
-        let starts = self.index.hints.lane_bands(&self.lanes.all[lane], step);
+        let starts = self.lanes.all[lane].bands(self.index, step);
         starts
             .last()
             .is_some_and(|start| start.record >= step.start && start.band.is_some())
@@ -830,7 +685,7 @@ impl Content<'_> {
         // The mark cannot stand for a message without an arrow, nor for an event with another
         // clock. Such a record contributes only its texts.
         let is_hidden_message = matches!(kind, RecordKind::Send | RecordKind::Receive);
-        let has_own_clock = kind.ticks() && self.view.labels != ClockLabels::None;
+        let has_own_clock = kind.ticks() && self.selection.labels != ClockLabels::None;
         if !is_hidden_message && !has_own_clock {
             host.shared.push(id);
         }
@@ -878,7 +733,7 @@ impl Content<'_> {
 
     /// The text beside a record's own mark, if the lab's hints give none.
     fn fallback_note(&self, id: RecordId, lane: usize) -> Option<String> {
-        let is_summary = self.view.folded;
+        let is_summary = self.selection.folded;
         match self.trace.record(id).kind {
             // A group's lane does not show which member is affected.
             kind if changes_status(kind) && self.lanes.all[lane].is_group => {
@@ -896,20 +751,21 @@ impl Content<'_> {
         }
     }
 
-    /// Whether a short chip stands for only one thing in the whole run. A timeline cannot know, and
+    /// Whether a short chip stands for only one thing in the whole run. A growing run cannot know, and
     /// has no room for a chip that grows later.
     fn is_unambiguous(&self, short_chip: &str) -> bool {
-        let ambiguous = match &self.view.scale {
-            Some(scale) => &scale.hindsight.ambiguous_chips,
+        let ambiguous = match &self.selection.hindsight {
+            Some(hindsight) => &hindsight.ambiguous_chips,
+            None if self.selection.background != Background::Read => return false,
             None => &self.index.hints.summary.ambiguous_chips,
         };
-        !self.view.is_timeline() && !ambiguous.contains(short_chip)
+        !ambiguous.contains(short_chip)
     }
 
     fn new_mark(&self, id: RecordId, lane: usize, step: &Range<RecordId>) -> Mark {
         let record = self.trace.record(id);
         let hints = self.hints(id).cloned().unwrap_or_default();
-        let is_summary = self.view.folded;
+        let is_summary = self.selection.folded;
 
         let message = match record.kind {
             RecordKind::Receive => {
@@ -941,7 +797,9 @@ impl Content<'_> {
             RecordKind::Send | RecordKind::Receive => message_hint.is_none(),
             _ => false,
         };
-        let kind = if (is_minor && is_summary) || self.run.is_plain_timer(record) {
+        let kind = if (is_minor && is_summary && !self.is_shown_event(id))
+            || self.run.is_plain_timer(record)
+        {
             RecordKind::Local
         } else {
             record.kind

@@ -4,7 +4,7 @@
 //! mark after it, and *severs* the arrows that are in transit there.
 
 use crate::index::DiagramIndex;
-use crate::select::drawing::Content;
+use crate::select::drawing::Drawing;
 use crate::select::steps::reword_steps;
 use crate::select::steps::{KeyEvent, ResolvedSteps};
 use lightcone_engine::story::Story;
@@ -30,7 +30,7 @@ const SAME_INSTANT_COST: u32 = 1_000;
 /// The cost of each arrow that a cut severs. A cut between two close marks costs 1.
 const SEVERED_ARROW_COST: u32 = 2;
 
-/// The key events of a view.
+/// The key events of a drawing.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Highlights {
     pub events: Vec<KeyEvent>,
@@ -62,8 +62,8 @@ impl Highlights {
         records: &Range<RecordId>,
     ) -> Highlights {
         let mut events = ResolvedSteps::before_replacements(run, story).events;
-        events.retain(|KeyEvent { id, step }| {
-            step.figure && !index.excludes(*id) && records.contains(id)
+        events.retain(|KeyEvent { id, number, .. }| {
+            number.is_some() && !index.excludes(*id) && records.contains(id)
         });
         if index.hints.run.features_clocks {
             for event in events.iter_mut().filter(|event| !event.is_automatic()) {
@@ -84,6 +84,11 @@ impl Highlights {
         self.events.iter().any(|event| event.id == id)
     }
 
+    pub(crate) fn has_automatic_step_at(&self, id: RecordId) -> bool {
+        let position = self.events.binary_search_by_key(&id, |event| event.id);
+        position.is_ok_and(|position| self.events[position].is_automatic())
+    }
+
     /// Whether an author has chosen the steps.
     pub(crate) fn is_authored(&self, run: &Run) -> bool {
         !self.events.iter().any(KeyEvent::is_automatic)
@@ -96,66 +101,59 @@ impl Highlights {
 
 /// Finds quiet places before an author's first step and after the last.
 pub(crate) struct RangeFinder<'a> {
-    content: &'a Content<'a>,
+    drawing: &'a Drawing<'a>,
     /// For each mark, the cost of a cut just before it, which grows with the arrows that it would
     /// sever.
     cut_costs: Vec<u32>,
 }
 
 /// The time between a mark and the one before it. It is unlimited at both ends of the diagram.
-fn pause_before(content: &Content, mark: usize) -> u64 {
-    if mark == 0 || mark >= content.marks.len() {
+fn pause_before(drawing: &Drawing, mark: usize) -> u64 {
+    if mark == 0 || mark >= drawing.marks.len() {
         return u64::MAX;
     }
-    let time = |mark: usize| content.trace.record(content.marks[mark].id).at_us;
+    let time = |mark: usize| drawing.trace.record(drawing.marks[mark].id).at_us;
     time(mark) - time(mark - 1)
 }
 
 /// Whether a mark and the one before it belong to one episode. What joins them may be folded.
-fn splits_episode(content: &Content, mark: usize) -> bool {
-    let owner = |mark: usize| {
-        content
-            .view
-            .paper()?
-            .story
-            .log
-            .owner(content.marks.get(mark)?.id)
-    };
+fn splits_episode(drawing: &Drawing, story: &Story, mark: usize) -> bool {
+    let owner = |mark: usize| story.log.owner(drawing.marks.get(mark)?.id);
     mark > 0 && owner(mark).is_some() && owner(mark) == owner(mark - 1)
 }
 
 impl<'a> RangeFinder<'a> {
-    pub(crate) fn new(content: &'a Content) -> Self {
+    pub(crate) fn new(drawing: &'a Drawing, story: &Story) -> Self {
         // How the number of arrows in transit changes just before each mark.
-        let mut changes = vec![0_i32; content.marks.len() + 2];
-        for drawn in &content.arrows {
-            let after = |id: RecordId| content.marks.partition_point(|mark| mark.step.start <= id);
+        let mut changes = vec![0_i32; drawing.marks.len() + 2];
+        for drawn in &drawing.arrows {
+            let after = |id: RecordId| drawing.marks.partition_point(|mark| mark.step.start <= id);
             changes[after(drawn.arrow.origin)] += 1;
             changes[after(drawn.arrow.end)] -= 1;
         }
 
         let mut cut_costs = Vec::new();
         let mut in_transit = 0;
-        for (mark, change) in changes[..=content.marks.len()].iter().enumerate() {
+        for (mark, change) in changes[..=drawing.marks.len()].iter().enumerate() {
             in_transit += change;
-            let pause_us = pause_before(content, mark);
+            let pause_us = pause_before(drawing, mark);
             let pause_cost = if pause_us == 0 {
                 SAME_INSTANT_COST
             } else {
-                let is_busy = (pause_us as f64) < BUSY_DELAYS * content.index.story_unit();
-                u32::from(is_busy || splits_episode(content, mark))
+                let is_busy = (pause_us as f64) < BUSY_DELAYS * drawing.index.story_unit();
+                u32::from(is_busy || splits_episode(drawing, story, mark))
             };
             cut_costs.push(SEVERED_ARROW_COST * in_transit.max(0) as u32 + pause_cost);
         }
-        RangeFinder { content, cut_costs }
+        RangeFinder { drawing, cut_costs }
     }
 
     /// The first mark that belongs to a record's step or to a later one.
     fn mark_at(&self, id: RecordId) -> usize {
-        self.content
+        self.drawing
             .marks
             .partition_point(|mark| mark.step.end <= id)
-            .min(self.content.marks.len().saturating_sub(1))
+            .min(self.drawing.marks.len().saturating_sub(1))
     }
 
     /// The cheapest cut among `candidates`. If several cost the same, the first of them.
@@ -167,13 +165,13 @@ impl<'a> RangeFinder<'a> {
 
     /// The records from the cause of the first step to the last effect of the last one.
     pub(crate) fn story(&self, steps: &[KeyEvent]) -> Range<RecordId> {
-        let Content {
+        let Drawing {
             trace,
             index,
             marks,
             records,
             ..
-        } = self.content;
+        } = self.drawing;
 
         let Some((first, last)) = steps.first().zip(steps.last()) else {
             return records.clone();

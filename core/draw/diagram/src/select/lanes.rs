@@ -1,15 +1,45 @@
-//! Which lanes a view has, and which processes share one.
+//! Which lanes a drawing has, and which processes share one.
 
+use crate::index::BandStart;
 use crate::index::DiagramIndex;
 use crate::index::{SubjectId, TrackRow};
-use crate::layout::view::DiagramView;
+use crate::select::drawing::Drawing;
+use crate::select::pointer::Pointer;
+use crate::select::selection::Selection;
 use crate::select::words::Words;
 use lightcone_engine::Run;
 use lightcone_protocol::TrackOwner;
-use lightcone_spec::ClockLabels;
-use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind, Trace};
+use lightcone_trace::hints::Hue;
+use lightcone_trace::{NodeId, RecordId};
 use std::ops::Range;
 use std::sync::Arc;
+
+/// Which processes have lanes.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct LaneSelection {
+    /// Lanes to show first, in this order; the rest follow by id. If empty, the lab's order applies.
+    pub order: Vec<NodeId>,
+    /// Lanes that are drawn as a thin line only.
+    pub collapsed: Vec<NodeId>,
+    /// The idle processes, which have no lane.
+    pub left_out: Vec<NodeId>,
+    /// The idle processes that the screen has added, so that the user can act on them.
+    pub faded: Vec<NodeId>,
+    /// The groups whose members share a lane in a summary, each by its first member.
+    pub joined: Vec<NodeId>,
+}
+
+impl LaneSelection {
+    /// Joins the groups that are expanded, and expands the others.
+    pub fn toggle_groups(&mut self, leaders: &[NodeId]) {
+        for leader in leaders {
+            match self.joined.iter().position(|joined| joined == leader) {
+                Some(position) => drop(self.joined.remove(position)),
+                None => self.joined.push(*leader),
+            }
+        }
+    }
+}
 
 /// The line of one process or group, or one of its tracks.
 #[derive(Clone, Debug)]
@@ -22,7 +52,8 @@ pub(crate) struct Lane {
     /// The role, or the size of the group.
     pub(crate) subtitle: String,
     pub(crate) is_group: bool,
-    /// Whether a click on the name joins this lane with the rest of its group.
+    /// Whether a click on the name joins this lane with the rest of its group. That would be in the way
+    /// where the members are the lab's subject.
     pub(crate) leads_open_group: bool,
     /// Whether the user has collapsed the lane to a thin line.
     pub(crate) is_thin: bool,
@@ -31,7 +62,21 @@ pub(crate) struct Lane {
     pub(crate) is_continuation: bool,
 }
 
-/// The lanes of a view, in display order.
+impl Lane {
+    /// The bands that reach into some records.
+    pub(crate) fn bands<'a>(
+        &'a self,
+        index: &'a DiagramIndex,
+        records: &Range<RecordId>,
+    ) -> &'a [BandStart] {
+        match &self.track {
+            Some(row) => index.hints.track_bands(row, records),
+            None => index.hints.bands(self.band_slot, records),
+        }
+    }
+}
+
+/// The lanes of a drawing, in display order.
 #[derive(Clone, Debug)]
 pub(crate) struct Lanes {
     pub(crate) all: Vec<Lane>,
@@ -39,55 +84,63 @@ pub(crate) struct Lanes {
 }
 
 impl Lanes {
-    pub(crate) fn of(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Lanes {
+    pub(crate) fn of(
+        run: &Run,
+        index: &DiagramIndex,
+        selection: &Selection,
+        pointer: &Pointer,
+    ) -> Lanes {
         let trace = run.trace();
         let names = run.display_names();
         let hints = &index.hints;
+        let chosen = &selection.lanes;
+        let overrides = &selection.overrides;
+
         // What the user points at is always drawn, so it brings back its lane and opens its group.
-        let pinned = view.pinned_records(trace, index);
+        let pinned = selection.pinned_records(trace, index, pointer);
         let ends_of = |id| [trace.message(id).from, trace.message(id).to];
-        let messages = view.pinned_messages(trace, &pinned);
+        let messages = selection.pinned_messages(trace, pointer, &pinned);
         let message_ends = Vec::from_iter(messages.into_iter().map(ends_of));
-        let mut needed = Vec::new();
+        let mut needed = overrides.shown_lanes.clone();
         if index.filter().is_none() {
             needed.extend(pinned.iter().map(|&id| trace.record(id).node));
             needed.extend(message_ends.as_flattened());
         }
         let is_open = |members: &[NodeId]| {
             let is_member = |node: &NodeId| members.contains(node);
-            let is_singled_out = view.expanded.iter().chain(&view.collapsed).any(is_member);
-            is_singled_out || message_ends.iter().any(|ends| ends.iter().all(is_member))
+            let mut singled_out = chosen.collapsed.iter().chain(&overrides.shown_lanes);
+            !chosen.joined.iter().any(is_member)
+                || singled_out.any(is_member)
+                || message_ends.iter().any(|ends| ends.iter().all(is_member))
         };
+
         let mut lanes = Lanes {
             all: Vec::new(),
             by_node: vec![None; names.len()],
         };
-        let tracks = view
-            .scale
-            .as_ref()
-            .map_or_else(|| hints.tracks.rows(), |scale| Arc::clone(&scale.tracks));
-        let words = Words::of(run, view);
-        let has_groups = view.folded && (!hints.groups_need_overview || view.is_overview());
-        for node in index.lane_order(names.len(), &view.order) {
-            let is_left_out = view.left_out.contains(&node) && !needed.contains(&node);
+        let tracks = match &selection.hindsight {
+            Some(hindsight) => Arc::clone(&hindsight.tracks),
+            None => hints.tracks.rows(),
+        };
+        let words = Words::of(run, selection);
+        for node in index.lane_order(names.len(), &chosen.order) {
+            let is_left_out = overrides.hidden_lanes.contains(&node)
+                || (chosen.left_out.contains(&node) && !needed.contains(&node));
             if is_left_out || lanes.of_node(node).is_some() {
                 continue;
             }
-            let group = hints
-                .run
-                .groups
-                .iter()
-                .enumerate()
-                .find(|(_, group)| group.members.contains(&node));
-            let group = group.filter(|(_, group)| has_groups && group.members.len() > 1);
+            let mut groups = hints.run.groups.iter().enumerate();
+            let group = groups.find(|(_, group)| group.members.contains(&node));
+            let group = group.filter(|(_, group)| selection.folded && group.members.len() > 1);
             let mut lane = Lane {
                 node,
                 band_slot: usize::from(node),
                 name: names[usize::from(node)].clone(),
                 subtitle: hints.role(node).into(),
                 is_group: false,
-                leads_open_group: group.is_some_and(|(_, group)| group.members[0] == node),
-                is_thin: view.collapsed.contains(&node),
+                leads_open_group: !hints.groups_are_subject
+                    && group.is_some_and(|(_, group)| group.members[0] == node),
+                is_thin: chosen.collapsed.contains(&node),
                 track: None,
                 is_continuation: false,
             };
@@ -182,122 +235,56 @@ impl Lanes {
     }
 }
 
-impl DiagramIndex {
-    /// The first member of a process's group, or the process itself.
-    pub fn group_leader(&self, node: NodeId) -> NodeId {
-        self.hints
-            .run
-            .groups
+/// The processes that have no part in a drawing. Empty if none has a part.
+pub(super) fn idle_lanes(drawing: &Drawing) -> Vec<NodeId> {
+    let Drawing {
+        run,
+        index,
+        selection,
+        ..
+    } = drawing;
+    let mut is_active = vec![false; drawing.lanes.all.len()];
+    let ends = drawing.arrows.iter().flat_map(|drawn| drawn.lanes);
+    let in_flight = run.frame().in_flight.into_iter().filter(|flight| {
+        drawing.mark_of(flight.origin).is_some()
+            && flight
+                .message
+                .is_some_and(|message| drawing.shows_message(message))
+    });
+    let targets = in_flight.filter_map(|flight| drawing.lanes.of_node(flight.to));
+    let bars = drawing.marks.iter().flat_map(|mark| &mark.bar);
+    let active_lanes = drawing
+        .marks
+        .iter()
+        .map(|mark| mark.lane)
+        .chain(bars.flat_map(|bar| bar.lanes.iter().copied()))
+        .chain(ends)
+        .chain(targets);
+    for lane in active_lanes {
+        is_active[lane] = true;
+    }
+    if drawing.is_dense || !is_active.contains(&true) {
+        return Vec::new();
+    }
+    for (lane, is_active) in drawing.lanes.all.iter().zip(&mut is_active) {
+        // A process that holds a lock or is down matters even if it does nothing.
+        let bands = lane
+            .bands(index, &drawing.records)
             .iter()
-            .find(|group| group.members.contains(&node))
-            .map_or(node, |group| group.members[0])
+            .filter_map(|start| start.band.as_ref());
+        *is_active |= lane.is_thin || bands.into_iter().any(|band| band.hue != Hue::Grey);
     }
-
-    /// All `count` lanes in display order: those in `first`, or else in the order that the lab
-    /// suggests.
-    pub fn lane_order(&self, count: usize, first: &[NodeId]) -> Vec<NodeId> {
-        lane_order(
-            count,
-            if first.is_empty() {
-                &self.hints.run.order
-            } else {
-                first
-            },
-        )
-    }
-}
-
-impl DiagramView {
-    /// Whether one mark or box may stand for several events. It may not if each event has its own
-    /// clock or name.
-    pub(crate) fn shares_marks(&self) -> bool {
-        self.folded && self.labels == ClockLabels::None && !self.numbers_events
-    }
-
-    /// The records that are drawn even if they are bookkeeping: selected or named ones, steps and
-    /// violations. Sorted.
-    pub(crate) fn pinned_records(&self, trace: &Trace, index: &DiagramIndex) -> Vec<RecordId> {
-        // An overview has the numbers of automatic steps above its lanes.
-        let steps = self
-            .excerpt
-            .events
-            .iter()
-            .filter(|event| !event.is_automatic() || !self.is_overview());
-        let steps = steps.map(|event| event.id);
-        let marked = [
-            &self.lit,
-            &self.ringed,
-            &self.hits,
-            &self.named,
-            &index.hints.named,
-        ]
-        .into_iter()
-        .flatten()
-        .copied();
-        let mut all: Vec<RecordId> = self
-            .chosen
-            .into_iter()
-            .flatten()
-            .chain(steps)
-            .chain(marked)
-            .collect();
-        all.retain(|&id| id < trace.len());
-        all.sort_unstable();
-        all.dedup();
-        all
-    }
-
-    /// The messages that are drawn even if they are bookkeeping: those of `pinned` records, and the
-    /// evidence.
-    pub(crate) fn pinned_messages(&self, trace: &Trace, pinned: &[RecordId]) -> Vec<MessageId> {
-        let mut all = self.evidence.clone();
-        // The reader of a figure cannot open a step to check what its caption says.
-        if self.footer {
-            all.extend(self.cut.iter().flat_map(|cut| &cut.backwards));
-            for hop in self.causal_path(trace).windows(2) {
-                let arrival = trace.record(hop[1]);
-                if arrival.node != trace.record(hop[0]).node {
-                    all.extend(arrival.message_id());
-                }
-            }
-        }
-        // An automatic step needs only a place for its number, and must not take a group apart.
-        let needs_arrow = |id: &&RecordId| {
-            self.chosen.contains(&Some(**id))
-                || !self
-                    .excerpt
-                    .events
-                    .iter()
-                    .any(|event| event.id == **id && event.is_automatic())
-        };
-        for record in pinned
-            .iter()
-            .filter(needs_arrow)
-            .map(|&id| trace.record(id))
-        {
-            let sent = record.sent_messages();
-            let is_link = record.kind == RecordKind::Link;
-            if sent.is_empty()
-                && let Some(message) = record.message_id()
-                && !is_link
-            {
-                all.push(message);
-            }
-            all.extend(sent);
-        }
-        all.retain(|&id| id < trace.message_count());
-        all.sort_unstable();
-        all
-    }
-}
-
-/// All `count` lanes in display order, starting with those in `first`.
-pub fn lane_order(count: usize, first: &[NodeId]) -> Vec<NodeId> {
-    let mut all: Vec<NodeId> = Vec::with_capacity(count);
-    for node in first.iter().copied().chain(0..count as NodeId) {
-        if usize::from(node) < count && !all.contains(&node) {
-            all.push(node);
-        }
-    }
-    all
+    let is_idle = |&node: &NodeId| {
+        drawing
+            .lanes
+            .of_node(node)
+            .is_none_or(|lane| !is_active[drawing.lanes.tracks_from(lane)].contains(&true))
+            && !selection
+                .excerpt
+                .events
+                .iter()
+                .any(|event| event.concerns(run, node))
+    };
+    let nodes = 0..run.names().len() as NodeId;
+    nodes.filter(is_idle).collect()
 }

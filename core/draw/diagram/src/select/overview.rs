@@ -1,12 +1,12 @@
 //! What an overview draws of each step of a story: its arrows, only the featured ones, a bar, or a
-//! fold. An overview is always laid out as rows.
+//! fold.
 //!
-//! [`selection`] finds what the steps tell, and all its causes. [`rounds`] then closes some of
+//! [`told`] finds what the steps tell, and all its causes. [`rounds`] then closes some of
 //! those messages into bars. So less detail never loses a cause.
 
 pub(crate) mod losses;
 mod rounds;
-mod selection;
+mod told;
 pub(crate) mod untold;
 
 use crate::index::DiagramIndex;
@@ -18,9 +18,9 @@ use lightcone_engine::story::{Story, StoryStep};
 use lightcone_protocol::episodes::{EpisodeId, Prominence};
 use lightcone_trace::hints::Hue;
 use lightcone_trace::{MessageId, NodeId, RecordId};
-use selection::Selection;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::sync::Arc;
+use told::Told;
 use untold::Stretch;
 
 /// A repetition of more episodes than this opens only as far as their featured records.
@@ -85,10 +85,6 @@ pub struct OverviewPlan {
     closed: BTreeMap<RecordId, RecordId>,
     /// The round trips and the retries that its steps tell.
     pub(crate) unfolded: Unfolded,
-    /// What the legend calls the others.
-    pub(crate) folded: BTreeSet<&'static str>,
-    /// The processes whose redirects are folded if they share a lane.
-    pub(crate) redirecting: BTreeSet<NodeId>,
 }
 
 impl PartialEq for OverviewPlan {
@@ -103,7 +99,7 @@ pub(crate) struct PlanRequest<'a> {
     /// Positions among the story's steps.
     pub(crate) open: &'a [usize],
     /// How a step is drawn that is neither open nor a repetition.
-    pub(crate) closed_detail: &'a dyn Fn(usize) -> StepDetail,
+    pub(crate) closed_detail: StepDetail,
     pub(crate) has_clocks: bool,
     /// Records that are drawn in any case.
     pub(crate) pinned: &'a [RecordId],
@@ -126,7 +122,7 @@ impl OverviewPlan {
             let detail = match is_open {
                 true => open_detail(story, step),
                 false if step.is_folded => StepDetail::Folded,
-                false => closed_detail(i),
+                false => closed_detail,
             };
             new_section(story, i, detail, is_open)
         };
@@ -145,10 +141,10 @@ impl OverviewPlan {
             .iter()
             .filter(|step| !step.is_folded)
             .flat_map(|step| &step.clauses);
-        let told = clauses
+        let cited = clauses
             .map(|clause| clause.record)
             .chain(pinned.iter().copied());
-        for id in told.filter(|&id| id < run.trace().len()) {
+        for id in cited.filter(|&id| id < run.trace().len()) {
             unfolded.add_told(run.trace(), index, id);
         }
 
@@ -158,8 +154,6 @@ impl OverviewPlan {
             is_authored: untold.is_some(),
             sections,
             unfolded,
-            folded: BTreeSet::new(),
-            redirecting: BTreeSet::new(),
             records: Vec::new(),
             messages: Vec::new(),
             minor_arrows: Vec::new(),
@@ -185,12 +179,12 @@ impl OverviewPlan {
         let mut kept = pinned.to_vec();
         kept.extend(losses.iter().map(|&(_, loss)| loss));
 
-        let mut selection = Selection::new(run, index, &plan, &kept);
-        let unfolded = selection.unfolded();
-        let (folded, redirecting) = selection.fold(&unfolded);
-        let bars = selection.close_rounds();
-        let minor_arrows = selection.minor_arrows();
-        let (mut records, messages) = selection.into_lists();
+        let mut told = Told::new(run, index, &plan, &kept);
+        let unfolded = told.unfolded();
+        told.fold(&unfolded);
+        let bars = told.close_rounds();
+        let minor_arrows = told.minor_arrows();
+        let (mut records, messages) = told.into_lists();
         records.extend(bars.keys());
         let mut closed = BTreeMap::new();
         for (&place, bar) in &bars {
@@ -205,8 +199,6 @@ impl OverviewPlan {
             closed,
             bars,
             unfolded,
-            folded,
-            redirecting,
             ..plan
         }
     }
@@ -221,6 +213,11 @@ impl OverviewPlan {
         let step = &self.story.steps[self.story.step_at(id)?];
         let mut bars = self.bars.range(step.first..=step.end.max(id));
         Some(*bars.find(|(_, bar)| bar.episode == Some(episode))?.0)
+    }
+
+    /// Whether a record sends or receives a message for which a bar stands.
+    pub(crate) fn is_in_bar(&self, id: RecordId) -> bool {
+        self.closed.contains_key(&id)
     }
 
     pub(crate) fn starts_section(&self, id: RecordId) -> bool {

@@ -17,6 +17,8 @@ use std::ops::Range;
 pub struct KeyEvent {
     pub id: RecordId,
     pub step: Step,
+    /// Its number wherever the run is shown, from 1. A step that figures leave out has none.
+    pub number: Option<usize>,
 }
 
 impl KeyEvent {
@@ -30,6 +32,7 @@ impl KeyEvent {
                 notes: String::new(),
                 figure: true,
             },
+            number: None,
         }
     }
 
@@ -137,6 +140,10 @@ impl ScriptedSteps {
         for (id, remark) in attached {
             steps.apply_remark(id, remark);
         }
+        let drawn = steps.events.iter_mut().filter(|event| event.step.figure);
+        for (number, event) in (1..).zip(drawn) {
+            event.number = Some(number);
+        }
         ScriptedSteps {
             steps,
             rewritten,
@@ -156,7 +163,11 @@ impl ResolvedSteps {
                     "an earlier step has the same event".into()
                 }
                 Ok(id) => {
-                    resolved.events.push(KeyEvent { id, step });
+                    resolved.events.push(KeyEvent {
+                        id,
+                        step,
+                        number: None,
+                    });
                     continue;
                 }
                 Err(problem) => problem,
@@ -322,8 +333,14 @@ impl ResolvedSteps {
                 notes: String::new(),
                 figure: true,
             };
-            self.events
-                .insert(self.count_before(first.id), KeyEvent { id: first.id, step });
+            self.events.insert(
+                self.count_before(first.id),
+                KeyEvent {
+                    id: first.id,
+                    step,
+                    number: None,
+                },
+            );
         }
         self
     }
@@ -343,7 +360,22 @@ impl ResolvedSteps {
         self.events.iter().enumerate().map(stop).collect()
     }
 
-    /// The records of the steps that a figure numbers from `first` to `last`.
+    /// The position of the step with a number.
+    ///
+    /// # Errors
+    /// If there is no such step.
+    pub fn position_of(&self, number: u32) -> Result<usize, String> {
+        let mut numbers = self.events.iter().map(|event| event.number);
+        let count = numbers.clone().flatten().count() as u64;
+        numbers
+            .position(|own| own == Some(number as usize))
+            .ok_or_else(|| {
+                let count = pluralize(count, "step", "steps");
+                format!("there is no step {number}; the run has {count}")
+            })
+    }
+
+    /// The records of the steps from the number `first` to `last`.
     ///
     /// # Errors
     /// If it has no such steps.
@@ -353,17 +385,8 @@ impl ResolvedSteps {
         story: &Story,
         (first, last): (u32, u32),
     ) -> Result<Range<RecordId>, String> {
-        let mut numbered = Vec::from_iter(0..self.events.len());
-        numbered.retain(|&position| self.events[position].step.figure);
-        let position_of = |number: u32| {
-            let position = numbered.get((number as usize).wrapping_sub(1));
-            position.copied().ok_or_else(|| {
-                let count = pluralize(numbered.len() as u64, "step", "steps");
-                format!("there is no step {number}; the figure has {count}")
-            })
-        };
-        let start = position_of(first)?;
-        let end = position_of(last)? + 1;
+        let start = self.position_of(first)?;
+        let end = self.position_of(last)? + 1;
         if start >= end {
             return Err(format!("step {first} comes after step {last}"));
         }

@@ -1,17 +1,18 @@
-//! What a view shows, as a list without positions, for formats that do their own layout.
+//! What a drawing shows, as a list without positions, for formats that do their own layout.
 
 use crate::index::DiagramIndex;
 use crate::index::bands::merge_idle_bands;
 use crate::index::{BandStart, changes_status};
-use crate::layout::axis::visible_records;
-use crate::layout::view::DiagramView;
-use crate::select::drawing::{Content, Mark};
+use crate::select::drawing::{Drawing, Mark};
 use crate::select::lanes::Lane;
+use crate::select::pointer::Pointer;
+use crate::select::selection::Selection;
 use lightcone_engine::Run;
 use lightcone_trace::hints::{BandShape, Hue};
 use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
+use std::ops::Range;
 
-/// The lanes and the contents of a view. A lane is identified by its process, or by the first one
+/// The lanes and the contents of a drawing. A lane is identified by its process, or by the first one
 /// of its group.
 #[derive(Clone, Debug, Default)]
 #[non_exhaustive]
@@ -32,9 +33,9 @@ pub struct TranscriptArrow {
     /// The sender's and the receiver's.
     pub lanes: [NodeId; 2],
     pub label: String,
-    /// `None` if it is sent before the view starts.
+    /// `None` if it is sent before the drawing starts.
     pub send: Option<RecordId>,
-    /// Its receive or loss; `None` if it is in transit when the view ends.
+    /// Its receive or loss; `None` if it is in transit when the drawing ends.
     pub end: Option<RecordId>,
 }
 
@@ -48,27 +49,31 @@ pub struct TranscriptNote {
 }
 
 impl Transcript {
-    pub fn of(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Transcript {
-        let (first, end) = visible_records(run.trace(), index, view);
-        let content = Content::select(run, index, view, first..end, usize::MAX);
-        let lanes = content
+    pub fn of(
+        run: &Run,
+        index: &DiagramIndex,
+        selection: &Selection,
+        records: Range<RecordId>,
+    ) -> Transcript {
+        let drawing = Drawing::select(run, index, selection, Pointer::NONE, records, usize::MAX);
+        let lanes = drawing
             .lanes
             .all
             .iter()
             .filter(|lane| !lane.is_continuation);
         let lanes = lanes.map(|lane| (lane.node, lane.name.clone())).collect();
-        let mut notes = content.global_notes();
+        let mut notes = drawing.global_notes();
         notes.extend(
-            content
+            drawing
                 .marks
                 .iter()
-                .flat_map(|mark| content.mark_notes(mark)),
+                .flat_map(|mark| drawing.mark_notes(mark)),
         );
-        notes.extend((0..content.lanes.all.len()).flat_map(|lane| content.band_notes(lane)));
+        notes.extend((0..drawing.lanes.all.len()).flat_map(|lane| drawing.band_notes(lane)));
         notes.sort_by_key(|note| note.id);
         Transcript {
             lanes,
-            arrows: content.transcript_arrows(),
+            arrows: drawing.transcript_arrows(),
             notes,
         }
     }
@@ -87,7 +92,7 @@ pub fn record_note(run: &Run, id: RecordId) -> String {
     }
 }
 
-impl Content<'_> {
+impl Drawing<'_> {
     fn transcript_arrows(&self) -> Vec<TranscriptArrow> {
         let ended = self
             .arrows
@@ -117,7 +122,7 @@ impl Content<'_> {
         arrows
     }
 
-    /// `None` if neither end is in the view.
+    /// `None` if neither end is in the drawing.
     fn arrow(&self, id: MessageId, copy: u16, end: Option<RecordId>) -> Option<TranscriptArrow> {
         let message = self.trace.message(id);
         let lanes = &self.lanes;
@@ -214,7 +219,7 @@ impl Content<'_> {
             .iter()
             .map(|&lane| &self.lanes.all[lane]);
         let names = Vec::from_iter(members.clone().map(|lane| lane.name.as_str()));
-        let name = &self.view.mode.plan()?.bars[&mark.id].wordings[0];
+        let name = &self.plan?.bars[&mark.id].wordings[0];
         let text = format!("{}: {}", self.words.apply(name), names.join(", "));
         // The round comes before the change of state that its last message causes.
         let follows_message = self.trace.record(mark.step.start).kind == RecordKind::Receive;
@@ -232,11 +237,11 @@ impl Content<'_> {
 
     fn band_notes(&self, lane: usize) -> Vec<TranscriptNote> {
         let lane = &self.lanes.all[lane];
-        let all = self.index.hints.lane_bands(lane, &self.records);
-        let merged = self.view.is_overview().then(|| merge_idle_bands(all));
+        let all = lane.bands(self.index, &self.records);
+        let merged = self.plan.is_some().then(|| merge_idle_bands(all));
         let starts = merged.as_deref().unwrap_or(all);
         let time = |start: &BandStart| self.trace.record(start.record).at_us;
-        let fold = |start: &BandStart| Some(self.view.mode.plan()?.fold_at(start.record)?.first);
+        let fold = |start: &BandStart| Some(self.plan?.fold_at(start.record)?.first);
         // Of the bands in one instant or one fold, only the last has room for a word.
         let crowds =
             starts.chunk_by(|a, b| time(a) == time(b) || (fold(a).is_some() && fold(a) == fold(b)));

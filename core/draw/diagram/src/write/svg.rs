@@ -478,7 +478,7 @@ fn write_shape(out: &mut String, item: &SceneItem, ink: &str, paper: &str) {
             let fill = if *filled { paper } else { "none" };
             format!("{} {}", circle(*at, *r, fill), stroke(*width))
         }
-        // Only a text has content and a closing tag, so it is written here.
+        // Only a text has drawing and a closing tag, so it is written here.
         Shape::Text {
             at,
             size,

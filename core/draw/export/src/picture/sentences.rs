@@ -22,7 +22,7 @@ pub fn markdown(text: &FigureText) -> String {
 
 fn numbered_list(text: &FigureText, escape: &dyn Fn(&str) -> String) -> String {
     let mut list = String::new();
-    for (number, step) in (1..).zip(&text.steps) {
+    for (number, step) in &text.steps {
         list += &format!("{number}. {}\n", escape(step));
     }
     for paragraph in &text.closing {
@@ -31,10 +31,18 @@ fn numbered_list(text: &FigureText, escape: &dyn Fn(&str) -> String) -> String {
     list
 }
 
+/// A figure of later steps keeps their numbers.
+fn first_number(text: &FigureText) -> usize {
+    text.steps.first().map_or(1, |(number, _)| *number)
+}
+
 /// The sentences as HTML, which a word processor pastes as a native numbered list.
 pub fn html(text: &FigureText) -> String {
-    let mut html = String::from("<ol>");
-    for step in &text.steps {
+    let mut html = match first_number(text) {
+        1 => "<ol>".into(),
+        first => format!("<ol start=\"{first}\">"),
+    };
+    for (_, step) in &text.steps {
         html += &format!("<li>{}</li>", escape(step));
     }
     html += "</ol>";
@@ -94,7 +102,10 @@ pub fn latex(text: &FigureText, picture: IncludedPicture<'_>) -> String {
         // LaTeX rejects an empty list, so write one only if there are steps.
         if !text.steps.is_empty() {
             lines.push("\\begin{enumerate}".into());
-            for step in &text.steps {
+            if let earlier @ 1.. = first_number(text) - 1 {
+                lines.push(format!("  \\setcounter{{enumi}}{{{earlier}}}"));
+            }
+            for (_, step) in &text.steps {
                 // The braces keep a leading bracket from becoming the item's label.
                 lines.push(format!("  \\item{{}} {}", escape_for_document(step)));
             }

@@ -21,19 +21,19 @@ impl SequenceDiagram {
         index: &DiagramIndex,
         view: &DiagramView,
     ) -> SequenceDiagram {
+        let (first, end) = lightcone_diagram::visible_records(run.trace(), index, view);
         let Transcript {
             lanes,
             arrows,
             notes,
             ..
-        } = Transcript::of(run, index, view);
+        } = Transcript::of(run, index, &view.selection, first..end);
         let mut sequence = SequenceDiagram {
             lanes,
             is_summary: true,
             ..SequenceDiagram::default()
         };
-        let (first, end) = lightcone_diagram::visible_records(run.trace(), index, view);
-        let steps = &view.excerpt.events;
+        let steps = &view.selection.excerpt.events;
         let visible_steps = steps
             .iter()
             .enumerate()
@@ -55,7 +55,7 @@ impl SequenceDiagram {
         }
         for (id, item) in items {
             match item {
-                Item::Step(i) => sequence.add_step(i, &steps[i]),
+                Item::Step(i) => sequence.add_step(&steps[i]),
                 Item::End(flight) => sequence.end_flight(flight, run.trace().record(id)),
                 Item::Send(flight) => sequence.send_flight(flight),
                 Item::Note(i) => match &notes[i].lanes[..] {

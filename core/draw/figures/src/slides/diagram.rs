@@ -2,13 +2,13 @@
 //! its axis.
 
 use super::Stop;
-use crate::steps::Step;
 use crate::view::ViewSource;
 use lightcone_diagram::layout::legend::add_footer_in_words;
 use lightcone_diagram::scene::{Point, Scene};
 use lightcone_diagram::{
-    Axis, DetailLevel, DiagramIndex, DiagramView, Framing, Mode, StepHeading, Timeline, lay_out,
+    Axis, DiagramIndex, DiagramView, Framing, Mode, StepHeading, Timeline, lay_out,
 };
+use lightcone_diagram::{Background, Choices, KeyEvent, plan};
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use std::sync::Arc;
@@ -31,36 +31,22 @@ impl DiagramSeries {
     pub(super) fn new(
         whole: ViewSource<'_>,
         story: &Arc<Story>,
-        steps: &[Step],
-        detail: Option<DetailLevel>,
+        choices: &Choices,
         (width, height): Point,
     ) -> DiagramSeries {
-        let summary = DiagramView::summary(whole.run, whole.index, Axis::Story);
         let mut base = DiagramView {
-            width,
+            selection: plan(whole.run, whole.index, story, choices),
+            axis: Axis::Story,
             height,
-            folded: detail.is_some(),
-            labels: whole.clocks,
-            ..summary
+            ..DiagramView::whole(width, 0, 0.0, 1.0)
         };
-        base.excerpt.events = steps.iter().map(|step| step.event.clone()).collect();
-        base.excerpt.numbered = true;
-
-        let framing = match Framing::fit(whole.run, whole.index, base.clone(), story) {
-            Ok(framing) => framing,
+        let framing = Framing::fit(whole.run, whole.index, &base).unwrap_or_else(|| {
             // A run that does not fit one row scrolls from page to page.
-            Err(lanes) => {
-                base.mode = Mode::Timeline(numbers_as_headings(steps));
-                base.expanded.clone_from(&lanes.expanded);
-                base.left_out.clone_from(&lanes.idle);
-                Framing {
-                    expanded: lanes.expanded,
-                    idle_lanes: lanes.idle,
-                    ..Timeline::default().extend(whole.run, whole.index, &base, false)
-                }
-            }
-        };
-        base.left_out.clone_from(&framing.idle_lanes);
+            base.mode = Mode::Timeline(numbers_as_headings(&base.selection.excerpt.events));
+            base.selection.background = Background::Skipped;
+            Timeline::default().extend(whole.run, whole.index, &base, false)
+        });
+        framing.apply(&mut base);
 
         // Lay out the whole run once, only to get its legend.
         let complete = lay_out(
@@ -71,8 +57,7 @@ impl DiagramSeries {
         );
         let mut footer = Scene {
             width,
-            legend: complete.legend,
-            note: complete.note,
+            footer: complete.footer,
             ..Scene::default()
         };
         add_footer_in_words(&mut footer, &whole.words());
@@ -92,7 +77,7 @@ impl DiagramSeries {
     }
 
     /// The diagram of a page. Pages have to be drawn in their order.
-    pub(super) fn draw(&mut self, number: usize, stop: &Stop) -> Scene {
+    pub(super) fn draw(&mut self, stop: &Stop) -> Scene {
         let now_us = stop.end_us;
         let end = stop.end;
         self.run.seek(end);
@@ -103,19 +88,21 @@ impl DiagramSeries {
         let cursor_px = framing.scale.as_ref().map_or(0.0, |scale| {
             scale.px_of_cursor(self.run.trace(), frame.event, now_us)
         });
-        let mut view = DiagramView {
-            seen_us: Some(now_us),
-            hides_cursor: false,
-            lit: self.run.cited_records(),
-            ..framed(&self.base, framing, cursor_px)
-        };
-        view.excerpt.events.retain(|event| event.id < end);
+        let mut view = framed(&self.base, framing, cursor_px);
+        view.cursor.seen_us = Some(now_us);
+        view.selection.lit = self.run.cited_records();
+        let excerpt = &mut view.selection.excerpt;
+        excerpt.eventual_violation = None;
+        excerpt.events.retain(|event| event.id < end);
         if let Mode::Timeline(headings) = &mut view.mode {
-            headings.truncate(number);
+            headings.retain(|heading| heading.id < end);
         }
         // Hide the numbers of earlier steps. Without their sentences, they only crowd the lanes.
-        let earlier_count = number.saturating_sub(1);
-        for earlier in view.excerpt.events.iter_mut().take(earlier_count) {
+        for earlier in excerpt
+            .events
+            .iter_mut()
+            .filter(|event| Some(event.id) < stop.event)
+        {
             earlier.step.figure = false;
         }
 
@@ -126,25 +113,23 @@ impl DiagramSeries {
 }
 
 /// The page has the step's sentence, so its heading needs no words.
-fn numbers_as_headings(steps: &[Step]) -> Vec<StepHeading> {
-    let heading = |(index, step): (usize, &Step)| StepHeading {
-        id: step.event.id,
-        number: index + 1,
-        text: String::new(),
-        short_text: String::new(),
+fn numbers_as_headings(steps: &[KeyEvent]) -> Vec<StepHeading> {
+    let heading = |step: &KeyEvent| {
+        Some(StepHeading {
+            id: step.id,
+            number: step.number?,
+            text: String::new(),
+            short_text: String::new(),
+        })
     };
-    steps.iter().enumerate().map(heading).collect()
+    steps.iter().filter_map(heading).collect()
 }
 
 /// The view in a framing, scrolled to show the cursor.
 fn framed(base: &DiagramView, framing: &Framing, cursor_px: f64) -> DiagramView {
     let Framing {
-        scale,
-        axis_px,
-        order,
-        expanded,
-        ..
-    } = framing.clone();
+        ref scale, axis_px, ..
+    } = *framing;
     let (from, to) = scale.as_ref().map_or((base.from, base.to), |scale| {
         let start_px = (cursor_px - SCROLLED_POSITION * axis_px).min(scale.length() - axis_px);
         if start_px <= 1.0 {
@@ -156,9 +141,6 @@ fn framed(base: &DiagramView, framing: &Framing, cursor_px: f64) -> DiagramView 
     DiagramView {
         from,
         to,
-        scale,
-        order,
-        expanded,
         ..base.clone()
     }
 }

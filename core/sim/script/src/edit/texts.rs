@@ -1,5 +1,5 @@
-//! Keeps the user's sentences, notes and names of events with their events during an edit. One whose
-//! event is gone becomes a remark without an event.
+//! Keeps the user's sentences, notes, names of events and hidden messages with their events during
+//! an edit. A text whose event is gone becomes a remark without an event.
 
 use super::comparison::Comparison;
 use super::editor::Editor;
@@ -11,7 +11,7 @@ use crate::vocabulary::Vocabulary;
 use crate::{CompiledScript, Result};
 use lightcone_engine::Run;
 use lightcone_engine::event_ref::{EventRef, find_step_event};
-use lightcone_scenario::{EventKey, Remark, Step};
+use lightcone_scenario::{Element, EventKey, Remark, Step};
 use lightcone_trace::{ActionTime, RecordId};
 use std::collections::BTreeMap;
 
@@ -20,6 +20,7 @@ pub(super) fn carry(editor: &mut Editor, comparison: &Comparison<'_>) -> Result<
     let mut script = comparison.new.script.clone();
     let mut remarks = editor.previous.remarks();
     let mut steps = editor.previous.own_steps();
+    let mut visibility = editor.previous.visibility();
     let mut lost = Vec::from_iter(
         editor
             .lost_sentences
@@ -32,6 +33,9 @@ pub(super) fn carry(editor: &mut Editor, comparison: &Comparison<'_>) -> Result<
             .iter_mut()
             .for_each(|remark| move_remark(comparison, remark));
         steps.retain_mut(|step| move_step(comparison, step, &mut lost));
+        visibility
+            .hidden
+            .retain_mut(|element| move_element(comparison, element));
         let names = moved_names(comparison, &mut lost);
         if names != script.scenario.event_names() {
             script = with_event_names(editor, names)?;
@@ -40,6 +44,7 @@ pub(super) fn carry(editor: &mut Editor, comparison: &Comparison<'_>) -> Result<
     remarks.extend(lost);
     script.scenario.set_remarks(remarks);
     script.scenario.set_own_steps(steps);
+    script.scenario.set_visibility(&visibility);
     Ok(script)
 }
 
@@ -50,6 +55,19 @@ fn move_remark(comparison: &Comparison<'_>, remark: &mut Remark) {
         // Its pattern could fit an event that the user never meant.
         None => *remark = Remark::unattached(&remark.says, &remark.notes),
     }
+}
+
+/// Returns whether the run still has what was hidden.
+fn move_element(comparison: &Comparison<'_>, element: &mut Element) -> bool {
+    if !matches!(element, Element::Message { .. }) {
+        return true;
+    }
+    let message = comparison.old_events.message_of(element);
+    let Some(id) = message.and_then(|id| comparison.message(id)) else {
+        return false;
+    };
+    *element = comparison.new_events.element_of(id);
+    true
 }
 
 /// Returns whether the step still has its event.

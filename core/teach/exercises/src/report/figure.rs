@@ -4,20 +4,18 @@ use super::questions::events_in_questions;
 use lightcone_base::format::format_ms;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{
-    Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
-    FigureRequest, FigureSize, OmittedTexts, RunFigure, fit_story_figure, visible_records,
+    Axis, Caption, Choices, DetailLevel, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
+    FigureSize, OmittedTexts, RunFigure, fit_figure, visible_records,
 };
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
 use lightcone_export::picture::caption_words;
 use lightcone_spec::ClockLabels;
+use lightcone_trace::RecordId;
 use lightcone_trace::causality::is_event;
-use lightcone_trace::{RecordId, RecordKind};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-/// A run with at most this many events can have all of them in its table.
-const SMALL_RUN_EVENTS: usize = 80;
 /// The most events in a report that draws or lists each, and the most steps in any other.
 const EVENTS_MAX: usize = 200;
 const STEPS_MAX: usize = 60;
@@ -37,40 +35,18 @@ pub struct ReportFigures {
 }
 
 impl ReportFigures {
-    /// Draws the records in `range`. Without one, draws the run's steps.
+    /// Draws the records in `range`, or else all that the choices select. It names the events in some
+    /// [questions](super::ReportInput::questions).
     pub fn of(
         run: &Run,
         axis: Axis,
-        labels: ClockLabels,
+        choices: Choices,
         range: Option<Range<RecordId>>,
-    ) -> ReportFigures {
-        ReportFigures::at_detail(run, axis, labels, range, Some(DetailLevel::Automatic))
-    }
-
-    /// Like [`ReportFigures::of`], at a level of detail; `None` draws every event.
-    pub fn at_detail(
-        run: &Run,
-        axis: Axis,
-        labels: ClockLabels,
-        range: Option<Range<RecordId>>,
-        detail: Option<DetailLevel>,
-    ) -> ReportFigures {
-        ReportFigures::for_questions(run, axis, labels, range, detail, &[])
-    }
-
-    /// Like [`ReportFigures::at_detail`], and names the events in some
-    /// [questions](super::ReportInput::questions).
-    pub fn for_questions(
-        run: &Run,
-        axis: Axis,
-        labels: ClockLabels,
-        range: Option<Range<RecordId>>,
-        detail: Option<DetailLevel>,
         questions: &[[String; 2]],
     ) -> ReportFigures {
         let mut drawn = ReportFigures {
             extent: caption_words(run, None),
-            shows_clocks: labels != ClockLabels::None,
+            shows_clocks: choices.labels != ClockLabels::None,
             ..ReportFigures::default()
         };
         if range.as_ref().is_some_and(Range::is_empty) {
@@ -79,7 +55,7 @@ impl ReportFigures {
         }
 
         let index = &DiagramIndex::of(run);
-        let builder = FigureBuilder::new(run, index, labels, detail, questions);
+        let builder = FigureBuilder::new(run, index, choices, questions);
         let mut view = builder.fit(axis, range.clone());
         let (first, end) = visible_records(run.trace(), index, &view);
         let limit = builder.limit(first..end);
@@ -123,59 +99,26 @@ fn named_events(run: &Run, scene: &Scene) -> BTreeSet<RecordId> {
 struct FigureBuilder<'a> {
     run: &'a Run,
     index: &'a DiagramIndex,
-    base: DiagramView,
-    level: DetailLevel,
+    choices: Choices,
 }
 
 impl<'a> FigureBuilder<'a> {
     fn new(
         run: &'a Run,
         index: &'a DiagramIndex,
-        labels: ClockLabels,
-        detail: Option<DetailLevel>,
+        mut choices: Choices,
         questions: &[[String; 2]],
     ) -> FigureBuilder<'a> {
-        let trace = run.trace();
-        let lists_events = labels != ClockLabels::None;
-        let mut events = trace.ids().filter(|&id| is_event(trace.record(id)));
-        let is_small = events.clone().nth(SMALL_RUN_EVENTS).is_none();
-        let is_minor = |id: RecordId| {
-            index.is_bookkeeping(trace, id) || trace.record(id).kind == RecordKind::Timeout
-        };
-        // Folding minor events leaves gaps in the table, so its clocks jump for no visible reason.
-        // If the run is small and its events are listed, draw all of them instead.
-        let needs_all = lists_events
-            && is_small
-            && detail != Some(DetailLevel::Overview)
-            && events.any(is_minor);
-        let folded = detail.is_some() && !needs_all;
-        let has_lab_names = folded
+        let has_lab_names = choices.detail != DetailLevel::EveryEvent
             && !run.has_event_names()
-            && trace.ids().any(|id| index.drawn_name(id).is_some());
-
-        let mut base = DiagramView {
-            folded,
-            labels,
-            omitted: OmittedTexts {
-                title: true,
-                settings: true,
-                ..OmittedTexts::default()
-            },
-            ..DiagramView::summary(run, index, Axis::Story)
-        };
-        base.named = events_in_questions(run, questions);
-        base.numbers_events = lists_events && !has_lab_names;
-        let level = match detail {
-            // The automatic level may draw events as a bar, which has no clocks, so they would be
-            // missing from the table. If there is a table, use a summary instead.
-            Some(DetailLevel::Automatic) if lists_events => DetailLevel::Summary,
-            _ => detail.unwrap_or(DetailLevel::Summary),
-        };
+            && run.trace().ids().any(|id| index.drawn_name(id).is_some());
+        choices.named = events_in_questions(run, questions);
+        // The table lists the events by their names.
+        choices.numbers_events = choices.labels != ClockLabels::None && !has_lab_names;
         FigureBuilder {
             run,
             index,
-            base,
-            level,
+            choices,
         }
     }
 
@@ -183,16 +126,17 @@ impl<'a> FigureBuilder<'a> {
         let units = |id: RecordId| self.index.units(axis, self.run.trace(), id);
         let range = range.map(|range| (units(range.start), units(range.end - 1)));
         let request = FigureRequest {
+            axis,
             has_caption: true,
+            omitted: OmittedTexts {
+                title: true,
+                settings: true,
+                ..OmittedTexts::NONE
+            },
             height_max_mm: HEIGHT_MAX_MM,
             ..FigureRequest::story(FigureSize::Preset(FigurePreset::Page), range)
         };
-        let base = DiagramView {
-            axis,
-            ..self.base.clone()
-        };
-        let detail = DetailRequest::new(self.level, Vec::new());
-        fit_story_figure(self.run, self.index, base, request, &detail)
+        fit_figure(self.run, self.index, &self.choices, request)
     }
 
     fn draw(&self, view: &DiagramView) -> RunFigure {
@@ -209,9 +153,9 @@ impl<'a> FigureBuilder<'a> {
     /// The record before which a report has to end, if some records would fill too many pages.
     fn limit(&self, records: Range<RecordId>) -> Option<RecordId> {
         let trace = self.run.trace();
-        let has_each_event = self.base.labels != ClockLabels::None || !self.base.folded;
-        if has_each_event && self.level != DetailLevel::Overview {
-            let is_hidden = |id: RecordId| self.base.folded && self.index.is_bookkeeping(trace, id);
+        let is_summary = self.choices.detail != DetailLevel::EveryEvent;
+        if self.choices.labels != ClockLabels::None || !is_summary {
+            let is_hidden = |id: RecordId| is_summary && self.index.is_bookkeeping(trace, id);
             let mut events = records.filter(|&id| is_event(trace.record(id)) && !is_hidden(id));
             return events.nth(EVENTS_MAX);
         }

@@ -1,6 +1,6 @@
 //! The export of a view as a figure, and of a run as slides.
 
-use super::{ExportOptions, ExportRange, ExportedRun};
+use super::{ExportOptions, ExportRange, ExportedRun, figure_choices};
 use crate::session::Session;
 use lightcone_base::format::capitalised;
 use lightcone_diagram::scene::Scene;
@@ -82,8 +82,8 @@ pub fn lay_out_view(
     }
 }
 
-/// The slides at the level of detail on screen.
+/// The slides of the drawing on screen.
 pub fn lay_out_deck(s: &Session, name: &ViewName) -> Result<Vec<Slide>, String> {
-    let detail = s.view.detail.is_summary().then(|| s.figure_detail());
-    at_end(s, |source| lay_out_slides(source, &name.view, detail)).map_err(as_sentence)
+    let choices = figure_choices(s);
+    at_end(s, |source| lay_out_slides(source, &name.view, &choices)).map_err(as_sentence)
 }

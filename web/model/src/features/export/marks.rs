@@ -1,9 +1,11 @@
 //! What the user has marked in the diagram, and the sentences that a figure says about it.
 
 use crate::features::inspector::event_facts::list_events;
+use crate::session::CutTool;
 use crate::session::Session;
 use lightcone_base::clock::Relation;
-use lightcone_diagram::{DiagramIndex, DiagramView, drawn_event_name};
+use lightcone_diagram::Pointer;
+use lightcone_diagram::{DiagramIndex, drawn_event_name};
 use lightcone_engine::Run;
 use lightcone_trace::RecordId;
 use lightcone_trace::causality::{is_event, relation};
@@ -22,46 +24,42 @@ fn selected_events(s: &Session) -> Vec<RecordId> {
         .collect()
 }
 
-pub(super) fn without_marks(view: DiagramView) -> DiagramView {
-    DiagramView {
-        focus: None,
-        chosen: [None; 2],
-        ringed: Vec::new(),
-        cut: None,
-        ..view
-    }
+/// What the user has marked, for a figure.
+pub(super) struct Marks {
+    /// The selected events, which get their names. Sorted.
+    pub(super) named: Vec<RecordId>,
+    pub(super) pointer: Pointer,
+    /// What the caption says about them.
+    pub(super) remarks: Vec<String>,
 }
 
-/// Marks and names the selected events of a view that has the screen's cut.
-pub(super) fn with_marks(
-    s: &Session,
-    run: &Run,
-    index: &DiagramIndex,
-    view: DiagramView,
-) -> DiagramView {
-    let mut view = DiagramView {
-        cut: view.cut.clone(),
-        named: selected_events(s),
-        ..without_marks(view)
-    };
-    view.named.sort_unstable();
-    view.named.dedup();
-    view.chosen = [0, 1].map(|place| view.named.get(place).copied());
-    if let [event] = view.named[..] {
-        view.focus = Some(event);
+impl Marks {
+    pub(super) fn of(s: &Session, run: &Run, index: &DiagramIndex) -> Marks {
+        let mut named = selected_events(s);
+        named.sort_unstable();
+        named.dedup();
+        let mut remarks = Vec::from_iter(describe_events(run, index, &named));
+
+        // A cut refers to the whole run on screen.
+        let cut = s.view.cut.as_ref().filter(|_| index.filter().is_none());
+        if let Some(cut) = cut {
+            let mut verdict = cut.describe(run);
+            verdict[..1].make_ascii_lowercase();
+            remarks.push(format!("The cut is {verdict}"));
+        }
+        let pointer = Pointer {
+            chosen: [0, 1].map(|place| named.get(place).copied()),
+            focus: named.first().copied().filter(|_| named.len() == 1),
+            cut: cut.map(CutTool::line),
+            draws_proof: true,
+            ..Pointer::default()
+        };
+        Marks {
+            named,
+            pointer,
+            remarks,
+        }
     }
-    let remark = describe_events(run, index, &view.named);
-    view.remarks.extend(remark);
-    // A cut refers to the whole run on screen.
-    if index.filter().is_some() {
-        view.cut = None;
-    }
-    if let (Some(cut), Some(_)) = (&s.view.cut, &view.cut) {
-        let mut verdict = cut.describe(run);
-        verdict[..1].make_ascii_lowercase();
-        view.remarks.push(format!("The cut is {verdict}"));
-    }
-    view
 }
 
 pub(crate) fn describe_selection(s: &Session) -> Option<String> {

@@ -49,7 +49,7 @@ fn the_visible_range_exports_the_screen_without_the_cursor() {
     assert!(
         has_cursor(&screen)
             && !has_cursor(&exported.figure.scene)
-            && exported.figure.scene.has_footer
+            && exported.figure.scene.footer.is_drawn
     );
 }
 

@@ -29,7 +29,7 @@ impl HistoryCheckState {
     pub(crate) fn scene(&self) -> Scene {
         let mut scene = self.geometry.lay_out(&self.viewport());
         if self.has_hidden_lanes() {
-            scene.note.remarks.push(MORE_LANES.into());
+            scene.footer.note.remarks.push(MORE_LANES.into());
         }
         scene
     }

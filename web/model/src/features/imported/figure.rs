@@ -114,12 +114,13 @@ impl ImportedFile {
         let mut scene = if self.is_log() {
             let viewer = self.log.get();
             let mut scene = viewer.scene();
-            scene.note.remarks.extend(viewer.figure_doubts());
+            scene.footer.note.remarks.extend(viewer.figure_doubts());
             scene
         } else {
             checker.scene()
         };
         scene
+            .footer
             .note
             .remarks
             .retain(|remark| remark != super::MORE_LANES);

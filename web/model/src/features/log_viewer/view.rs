@@ -159,7 +159,7 @@ impl ExecutionView {
         let mut scene = geometry.lay_out(execution, &self.viewport());
         let has_hidden_lanes = scene.lanes.iter().any(|y| !(0.0..self.size.1).contains(y));
         if has_hidden_lanes {
-            scene.note.remarks.push(MORE_LANES.into());
+            scene.footer.note.remarks.push(MORE_LANES.into());
         }
         scene
     }

@@ -42,13 +42,13 @@ pub fn lay_out_first_scenario(
     let (from, to) = part_with_most_steps(&session, &full_view, f64::from(width))
         .unwrap_or(session.view.viewport.window());
     let mut view = DiagramView {
-        now_us: None,
         from,
         to,
         ..full_view
     };
+    view.cursor.now_us = None;
     // Its steps may be all that shows its routine messages.
-    view.excerpt.numbered = false;
+    view.selection.excerpt.numbered = false;
     let draft = lay_out(session.run(), session.index(), &view, session.frame());
     let message_count = session.run().trace().message_count();
     if draft.names.len() > LANES_MAX || draft.arrows.len() > ARROWS_MAX {

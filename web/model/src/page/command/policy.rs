@@ -233,6 +233,7 @@ impl Command {
             Command::EditSteps(_) | Command::SetSetupField(..) => {
                 EDITS_SCRIPT.about(Run).in_part(Part::DETAILS)
             }
+            Command::EditVisibility(_) => CHANGES.about(Record),
             Command::GenerateLoad(_) => EDITS_SCRIPT.about(Run).in_part(Part::All),
             Command::Draw(_) => EDITS_SCRIPT.about(Process).in_part(Part::All),
 
@@ -356,6 +357,7 @@ fn view_policy(command: &ViewCommand) -> Policy<'static> {
         | C::RemoveCut
         | C::ToggleGap(_)
         | C::ToggleRoutine
+        | C::SetDetail(_)
         | C::ToggleRows => VIEWS.about(Subject::Process),
         C::CompareWith(_) | C::Explain(_) | C::Highlight(_) => VIEWS.about(Subject::Record),
     }

@@ -297,7 +297,7 @@ fn restarted(s: &Session, scenario: Scenario, dropped: Vec<String>) -> Session {
     next
 }
 
-fn store_texts(s: &mut Session, edited: Scenario) {
+pub(super) fn store_texts(s: &mut Session, edited: Scenario) {
     s.document.run.set_title(edited.title);
     s.document.run.set_steps(edited.steps);
     s.document.run_generation = super::new_run_generation();

@@ -30,7 +30,7 @@ pub(super) fn supply_missing_axis(s: &mut Viewer, value: &Lookup<'_>) {
 pub(super) fn supply_missing_detail(s: &mut Viewer, value: &Lookup<'_>) {
     let is_zoomed = value("f") == Some("0") && has_own_window(value);
     if value("r").is_none() && value("d") != Some("down") && is_zoomed {
-        s.view_mut().detail.choose_level(Some(DetailLevel::Summary));
+        s.view_mut().detail.choose_level(DetailLevel::Summary);
     }
 }
 
@@ -46,9 +46,7 @@ pub(super) fn apply_speed_setting(s: &mut Viewer, value: Option<&str>) -> bool {
 /// Older links could turn the time axis. They get the rows.
 pub(super) fn apply_direction_setting(s: &mut Viewer, value: Option<&str>) -> bool {
     if value == Some("down") && s.view.detail.is_summary() {
-        s.view_mut()
-            .detail
-            .choose_level(Some(DetailLevel::Overview));
+        s.view_mut().detail.choose_level(DetailLevel::Steps);
     }
     value.is_none_or(|d| d == "down" || d == "right")
 }

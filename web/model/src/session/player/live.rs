@@ -79,8 +79,11 @@ impl Session {
             self.player.live.has_started = true;
             self.view.stop_drawing();
             // A live run scrolls.
-            if self.view.detail.level() == DetailLevel::Overview {
-                self.view.detail.choose_level(Some(DetailLevel::Automatic));
+            if matches!(
+                self.view.detail.chosen_level(),
+                DetailLevel::Steps | DetailLevel::Overview
+            ) {
+                self.view.detail.choose_level(DetailLevel::Automatic);
             }
             self.view.viewport.follow_cursor();
             self.viewer().play_story();

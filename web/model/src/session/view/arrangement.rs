@@ -20,21 +20,27 @@ pub(crate) struct Arrangement {
 impl Arrangement {
     pub(crate) fn of(s: &Session) -> Arrangement {
         let settings = &s.view.lane_settings;
-        let rows = s.rows().map(|rows| rows.view());
-        let of_rows = rows.map(|view| KeptLanes {
-            hidden: view.left_out.clone(),
-            // Toggling them once more leaves the groups that were expanded automatically.
-            expanded: view.expanded_after_toggling(settings.toggled_groups()),
-        });
-        let of_axis = s.view.framing(&s.document).map(|framing| KeptLanes {
-            hidden: framing.idle_lanes.clone(),
-            expanded: framing.expanded.clone(),
+        let planned = s
+            .view
+            .planned(&s.document)
+            .filter(|_| s.whole_run().is_some() && s.document.comparison().is_none());
+        let lanes = planned.map(|selection| &selection.lanes);
+        let kept = lanes.map(|lanes| {
+            // Toggling them once more leaves the groups that were joined automatically.
+            let mut automatic = lanes.clone();
+            automatic.toggle_groups(settings.toggled_groups());
+            let mut expanded = s.index().group_leaders();
+            expanded.retain(|leader| !automatic.joined.contains(leader));
+            KeptLanes {
+                hidden: lanes.left_out.clone(),
+                expanded,
+            }
         });
         Arrangement {
             names: s.run().names().to_vec(),
             is_long: s.view.rows.is_long,
-            lanes: of_rows.or(of_axis).or_else(|| settings.kept.clone()),
-            order: rows.map_or_else(Vec::new, |view| view.order.clone()),
+            lanes: kept.or_else(|| settings.kept.clone()),
+            order: lanes.map_or_else(Vec::new, |lanes| lanes.order.clone()),
         }
     }
 }

@@ -93,6 +93,7 @@ impl Viewer<'_> {
             }
             ViewCommand::RemoveCut => self.view_mut().cut = None,
             ViewCommand::ToggleGap(from_us) => self.toggle_gap(from_us),
+            ViewCommand::SetDetail(level) => self.view_mut().detail.choose_level(level),
             ViewCommand::ToggleRows => self.toggle_rows(),
             ViewCommand::PaintRows(window) => self.view_mut().rows.set_window(window),
             ViewCommand::Explain(question) => self.explain_panel_item(question),

@@ -13,11 +13,12 @@ pub struct DetailSettings {
     clock_labels: ClockLabels,
     /// Whether the diagram shows every event instead of a summary.
     shows_routine: bool,
-    /// Here, an overview stands for the rows, and a summary for the time axis.
+    /// The level while it does not.
     level: DetailLevel,
     /// The level and the axis that the button "Whole run" has replaced, for its next press.
-    pub(super) before_toggle: Option<(Option<DetailLevel>, Axis)>,
-    /// Hidden message kinds.
+    pub(super) before_toggle: Option<(DetailLevel, Axis)>,
+    /// The message kinds that a guide or a link hides, and the link layer. What the user hides is part
+    /// of the run.
     hidden_kinds: Vec<&'static str>,
 }
 
@@ -88,19 +89,21 @@ impl DetailSettings {
         }
     }
 
-    /// The level that the user has chosen; `None` for every event.
-    pub(crate) fn chosen_level(&self) -> Option<DetailLevel> {
-        self.is_summary().then_some(self.level)
+    pub fn chosen_level(&self) -> DetailLevel {
+        if self.shows_routine {
+            DetailLevel::EveryEvent
+        } else {
+            self.level
+        }
     }
 
-    pub(in crate::session) fn level(&self) -> DetailLevel {
-        self.level
-    }
-
-    /// `None` shows every event.
-    pub(crate) fn choose_level(&mut self, level: Option<DetailLevel>) {
-        self.shows_routine = level.is_none();
-        self.level = level.unwrap_or_default();
+    pub(crate) fn choose_level(&mut self, level: DetailLevel) {
+        self.shows_routine = level == DetailLevel::EveryEvent;
+        self.level = if self.shows_routine {
+            DetailLevel::Automatic
+        } else {
+            level
+        };
         self.before_toggle = None;
     }
 

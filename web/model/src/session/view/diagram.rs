@@ -2,10 +2,15 @@
 
 use super::forecast::{Forecast, has_content};
 use crate::session::{CutTool, Document, Session, View, Viewer};
-use lightcone_diagram::{self as diagram, DetailLevel, DiagramView, KeyEvent, LINK_LAYER, Mode};
+use lightcone_diagram::{self as diagram, DiagramView, KeyEvent, LINK_LAYER, Mode};
+use lightcone_diagram::{Cursor, Pointer};
 use lightcone_figures::{ViewId, ViewSource};
 use lightcone_trace::{NodeId, RecordId};
 use std::ops::Range;
+
+/// What the steps tell after the visible records may have its causes among them. This much of it is
+/// looked at.
+const LATER_TOLD_MAX: usize = 32;
 
 impl Session {
     pub fn view_source(&self) -> ViewSource<'_> {
@@ -15,6 +20,7 @@ impl Session {
             self.view.detail.clock_labels(),
             self.view.selection.selected(),
         );
+        source.lists_later_events = true;
         source.card_positions = self.view.card_positions();
         source.playback_us = Some((self.run().position(), self.player.playback.now_us()));
         source
@@ -35,86 +41,75 @@ impl Session {
 
     /// The diagram's settings for a canvas of this size.
     pub fn diagram_view(&self, width: f32, height: f32) -> DiagramView {
-        let mut view = self.unframed_view(width, height);
-        apply_framing(self, &mut view);
+        let (from, to) = self.view.viewport.window();
+        let now_us = self.player.playback.now_us();
+        let mut view = DiagramView {
+            selection: self.selection_for_frame(),
+            pointer: self.pointer(),
+            cursor: Cursor {
+                now_us: Some(now_us),
+                seen_us: Some(now_us),
+                is_hidden: self.is_at_end() && !self.player.playback.is_playing(),
+                earlier_labels: None,
+            },
+            height,
+            axis: self.view.viewport.axis(),
+            ..DiagramView::whole(width, 0, from, to)
+        };
+        // What the run has not reached is not given away.
+        view.selection.lit = self.run().cited_records();
+        if !self.is_at_end() {
+            view.selection.excerpt.eventual_violation = None;
+        }
+
+        if let Some(framing) = self.view.framing(&self.document) {
+            framing.apply(&mut view);
+            if self.view.timeline.is_some() {
+                view.mode = Mode::Timeline(Vec::new());
+            }
+        }
         if self.view.is_story_current(&self.document) && self.document.comparison().is_none() {
             add_steps(self, &mut view);
         }
-        self.add_explanation_to_view(&mut view);
+        self.add_explanation(&mut view.pointer);
+
         if let Some(search) = &self.view.search {
             let (first, end) = diagram::visible_records(self.run().trace(), self.index(), &view);
-            view.hits = search.results().hits_between(first, end).to_vec();
+            view.pointer.hits = search.results().hits_between(first, end).to_vec();
         }
         view
     }
 
-    /// The user's own settings and selection, without what is derived from the whole run.
-    pub(crate) fn unframed_view(&self, width: f32, height: f32) -> DiagramView {
+    fn pointer(&self) -> Pointer {
+        let selection = &self.view.selection;
         let violating_events = self.run().cited_records();
         // The light cone of one violating event would fade the event that it contradicts.
-        let focus =
-            self.view.selection.focus().filter(|id| {
-                self.view.selection.hover().is_some() || !violating_events.contains(id)
-            });
-        let (from, to) = self.view.viewport.window();
-        DiagramView {
-            height,
-            collapsed: self.view.lane_settings.collapsed().to_vec(),
-            order: self.view.lane_settings.order().to_vec(),
-            expanded: self.view.lane_settings.toggled_groups().to_vec(),
+        let has_cones =
+            |id: &RecordId| selection.hover().is_some() || !violating_events.contains(id);
+        let ringed = selection
+            .highlighted()
+            .iter()
+            .chain(selection.command_events());
+        Pointer {
+            focus: selection.focus().filter(has_cones),
+            chosen: selection.selected(),
+            ringed: Vec::from_iter(ringed.copied().filter(|id| *id < self.run().trace().len())),
             cut: self.view.cut.as_ref().map(CutTool::line),
-            axis: self.view.viewport.axis(),
-            labels: self.view.detail.clock_labels(),
-            focus,
-            chosen: self.view.selection.selected(),
-            now_us: Some(self.player.playback.now_us()),
-            hides_cursor: self.is_at_end() && !self.player.playback.is_playing(),
-            seen_us: Some(self.player.playback.now_us()),
-            folded: self.view.detail.is_summary(),
-            hidden: self.view.detail.hidden_kinds().to_vec(),
-            lit: violating_events,
-            ringed: self
-                .view
-                .selection
-                .highlighted()
-                .iter()
-                .chain(self.view.selection.command_events())
-                .copied()
-                .filter(|id| *id < self.run().trace().len())
-                .collect(),
             veil: self.view.question.clocks_hidden_from(),
-            ..DiagramView::whole(width, 0, from, to)
+            ..Pointer::default()
         }
     }
 
     /// All lanes in display order.
     pub fn lanes(&self) -> Vec<NodeId> {
-        if let Some(rows) = self.rows() {
-            return self
-                .index()
-                .lane_order(self.run().names().len(), &rows.view().order);
-        }
-        match self.view.framing(&self.document) {
-            Some(framing) if self.view.lane_settings.order().is_empty() => framing.order.clone(),
-            _ => self
-                .index()
-                .lane_order(self.run().names().len(), self.view.lane_settings.order()),
-        }
-    }
-
-    /// The level of detail of a figure that draws what the screen does.
-    pub(crate) fn figure_detail(&self) -> DetailLevel {
-        if self.shows_rows() {
-            return DetailLevel::Automatic;
-        }
-        let is_guided = self.player.has_guide() || self.document.is_guide_acting();
-        let is_about_events =
-            self.view.drawing || self.view.question.is_open() || self.view.has_tool();
-        if is_guided || is_about_events || self.view.detail.level() == DetailLevel::Summary {
-            DetailLevel::Summary
-        } else {
-            DetailLevel::Automatic
-        }
+        let order = match (
+            self.view.lane_settings.order(),
+            self.view.planned(&self.document),
+        ) {
+            ([], Some(planned)) => &planned.lanes.order,
+            (own, _) => own,
+        };
+        self.index().lane_order(self.run().names().len(), order)
     }
 
     /// The list takes room from the diagram, which must not move during playback or under the
@@ -184,17 +179,16 @@ impl View {
         } else {
             self.story.steps()
         };
-        steps.iter().map(|step| step.event.clone())
+        steps
+            .iter()
+            .filter(|step| step.event.number.is_some())
+            .map(|step| step.event.clone())
     }
 
     /// The processes that the diagram leaves out because they do nothing.
     pub fn idle_lanes<'a>(&'a self, document: &'a Document) -> &'a [NodeId] {
-        match document.comparison() {
-            Some(comparison) if self.detail.is_summary() && !self.drawing => &comparison.idle_lanes,
-            _ => self
-                .framing(document)
-                .map_or(&[], |framing| &framing.idle_lanes),
-        }
+        let planned = self.planned(document);
+        planned.map_or(&[], |selection| &selection.lanes.left_out)
     }
 
     /// Whether a tool is in use that works on single events along a time axis.
@@ -204,27 +198,22 @@ impl View {
     }
 }
 
-/// Adds the framing to a view.
-fn apply_framing(s: &Session, view: &mut DiagramView) {
-    view.left_out = s.view.idle_lanes(&s.document).to_vec();
-    let Some(framing) = s.view.framing(&s.document) else {
-        return;
-    };
-    view.scale.clone_from(&framing.scale);
-    view.mode = match s.view.timeline {
-        Some(_) => Mode::Timeline(Vec::new()),
-        None => Mode::Plain,
-    };
-    view.expanded = view.expanded_after_toggling(&framing.expanded);
-    view.order = s.lanes();
-}
-
 fn add_steps(s: &Session, view: &mut DiagramView) {
-    view.excerpt.numbered = true;
+    let mut records = 0..s.run().trace().len();
     if view.is_timeline() {
-        return s.add_steps_to_timeline(view);
+        let (first, end) = diagram::visible_records(s.run().trace(), s.index(), view);
+        records = first..end;
+        s.add_steps_to_timeline(view, records.clone());
+    } else {
+        view.selection.excerpt.events = s.view.known_steps(&s.document);
     }
-    view.excerpt.events = s.view.known_steps(&s.document);
+    view.selection.excerpt.numbered = true;
+
+    if let Some(planned) = s.view.planned(&s.document) {
+        let told = &planned.told[planned.told.partition_point(|id| *id < records.start)..];
+        let count = told.partition_point(|id| *id < records.end) + LATER_TOLD_MAX;
+        view.selection.told = told[..count.min(told.len())].to_vec();
+    }
 }
 
 impl Viewer<'_> {

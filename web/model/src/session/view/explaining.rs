@@ -3,7 +3,7 @@
 use super::explanations::RecordKey;
 use super::viewport::window_covering;
 use crate::session::{Document, Session, View, Viewer};
-use lightcone_diagram::{DiagramView, is_dense};
+use lightcone_diagram::{Pointer, is_dense};
 use lightcone_engine::Run;
 use lightcone_program as program;
 use lightcone_spec::Program;
@@ -96,12 +96,12 @@ impl Session {
             .unwrap_or_default()
     }
 
-    pub(super) fn add_explanation_to_view(&self, view: &mut DiagramView) {
-        view.evidence = self.highlighted_arrows();
+    pub(super) fn add_explanation(&self, pointer: &mut Pointer) {
+        pointer.evidence = self.highlighted_arrows();
         if let Some(explanation) = self.view.pinned_explanation(&self.document) {
             // Light cones would fade what the event is waiting for.
-            view.focus = self.view.selection.hover();
-            view.ringed.push(explanation.event);
+            pointer.focus = self.view.selection.hover();
+            pointer.ringed.push(explanation.event);
         }
     }
 }

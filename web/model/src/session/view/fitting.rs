@@ -20,24 +20,30 @@ impl Session {
     /// The run to its end, unless it is too long to simulate in advance or a question hides its
     /// future.
     pub(crate) fn whole_run(&self) -> Option<(&Run, &DiagramIndex)> {
-        let forecast = self.view.forecast.as_ref()?;
-        let is_usable =
-            !self.view.question.is_open() && forecast.is_for(self.run(), self.run_key());
-        is_usable.then_some((forecast.run(), forecast.index()))
+        self.forecast_of_run()
+            .filter(|_| !self.view.question.is_open())
     }
 
-    /// The view from which a framing is made. It has no selection, so that selecting an event moves
+    pub(super) fn forecast_of_run(&self) -> Option<(&Run, &DiagramIndex)> {
+        let forecast = self.view.forecast.as_ref()?;
+        let is_current = forecast.is_for(self.run(), self.run_key());
+        is_current.then_some((forecast.run(), forecast.index()))
+    }
+
+    /// The view from which a framing is made. It points at nothing, so that selecting an event moves
     /// nothing.
     pub(super) fn view_for_framing(&self) -> DiagramView {
         let length = self.view.viewport.width_px() as f32;
-        DiagramView {
-            chosen: [None; 2],
-            ringed: Vec::new(),
-            veil: None,
-            focus: None,
-            kept_lanes: self.view.lane_settings.kept.clone(),
-            ..self.unframed_view(length, length)
-        }
+        let planned = self.view.planned(&self.document).cloned();
+        let mut view = DiagramView {
+            selection: planned.unwrap_or_else(|| self.selection_for_frame()),
+            height: length,
+            axis: self.view.viewport.axis(),
+            ..DiagramView::whole(length, 0, 0.0, 1.0)
+        };
+        // The lanes' names need room for their chevrons.
+        view.cursor.now_us = Some(0);
+        view
     }
 
     /// The spacing of the slider, if it is not linear in the time.
@@ -60,6 +66,7 @@ fn framing_key(s: &Session) -> FramingKey {
         axis: s.view.viewport.axis(),
         is_drawing: s.view.drawing,
         shows_rows: s.shows_rows(),
+        drawn_detail: s.drawn_detail(),
         is_comparing: s.document.comparison().is_some(),
         detail: s.view.detail.clone(),
         lanes: s.view.lane_settings.clone(),
@@ -73,14 +80,10 @@ fn frame_forecast(s: &Session) -> Option<Framing> {
     if forecast.is_long() || s.document.comparison().is_some() {
         return None;
     }
-    let mut view = s.view_for_framing();
-    view.excerpt.events = s.view.drawn_steps().collect();
-    let story = s.view.story.episodes();
-    Some(Framing::with_story(
+    Some(Framing::of(
         forecast.run(),
         forecast.index(),
-        view,
-        story,
+        &s.view_for_framing(),
     ))
 }
 
@@ -140,6 +143,10 @@ impl Viewer<'_> {
             // The window has followed the cursor on an axis that nobody saw.
             self.reset_window();
             self.view_mut().viewport.follow_cursor();
+        }
+        // The code that plans rows may not have arrived yet.
+        if !self.shows_rows() {
+            self.update_plan();
         }
         let framing = if self.shows_rows() {
             self.view_mut().timeline = None;

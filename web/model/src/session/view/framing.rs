@@ -1,7 +1,7 @@
 //! Fits the diagram to a short run before it plays, so that its lanes and its axis stay still.
 
 use crate::session::{DetailSettings, LaneSettings, ScenarioCacheKey};
-use lightcone_diagram::{Axis, Framing};
+use lightcone_diagram::{Axis, DetailLevel, Framing};
 
 /// Everything that a framing depends on.
 #[derive(PartialEq)]
@@ -17,6 +17,7 @@ pub(super) struct FramingKey {
     pub axis: Axis,
     pub is_drawing: bool,
     pub shows_rows: bool,
+    pub drawn_detail: DetailLevel,
     pub is_comparing: bool,
     pub detail: DetailSettings,
     pub lanes: LaneSettings,

@@ -72,8 +72,8 @@ impl QuestionState {
             .awaited
             .iter()
             .filter(|&&id| id < run.trace().message_count());
-        view.told = sent.map(|&id| run.trace().message(id).send).collect();
-        view.told.sort_unstable();
+        view.selection.told = sent.map(|&id| run.trace().message(id).send).collect();
+        view.selection.told.sort_unstable();
         let mut scene = lay_out(run, index, &view, frame);
 
         for (id, record) in &question.circled {

@@ -3,18 +3,14 @@
 //! The direction is decided once, when a run opens or its script is typed. It does not depend on the
 //! window, so a link looks the same everywhere. An edited run [keeps it](super::arrangement).
 
-use crate::session::{DetailSettings, Document, LaneSettings, RunKey, Session, View, Viewer};
+use crate::session::{Document, RunKey, Session, View, Viewer};
 use lightcone_diagram::scene::{Point, Scene};
-use lightcone_diagram::{Axis, DetailLevel, DiagramView, Framing, Rows, RowsWindow, StepRow};
-use lightcone_trace::{MessageId, RecordId};
+use lightcone_diagram::{Axis, DetailLevel, Rows, RowsWindow, StepRow};
+use lightcone_diagram::{Choices, Pointer, automatic_detail};
+use lightcone_trace::RecordId;
 use std::ops::Range;
 use std::rc::Rc;
 
-/// The width of the horizontal diagram in a window of 1366×650, and beside a script there.
-const LAPTOP_WIDTH_PX: f32 = 863.0;
-const BESIDE_SCRIPT_WIDTH_PX: f32 = 692.0;
-/// More lanes than this have no room side by side, so such a run keeps its time axis.
-const PROCESSES_MAX: usize = 16;
 /// The height that is painted until the page has said which part is in view.
 const FIRST_WINDOW_PX: f32 = 1_500.0;
 /// Of a row that is taller than a laptop's diagram, this much around the cursor is kept in view.
@@ -25,12 +21,14 @@ const OVERHANG_PX: f32 = 24.0;
 /// The room around a selected event that is kept in view.
 const EVENT_MARGIN_PX: f32 = 10.0;
 
-/// What the page offers, if it has the height for rows.
+/// What the page offers for a run that does not fit one row.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RowsRoom {
     WithSentences,
     /// The current sentence stands elsewhere.
     LanesOnly,
+    /// Rows have no room, so their drawing scrolls along a time axis.
+    AxisOnly,
 }
 
 /// Everything that the layout of the rows depends on.
@@ -40,16 +38,7 @@ struct RowsKey {
     record_count: Option<RecordId>,
     width: f32,
     room: Option<RowsRoom>,
-    detail: DetailSettings,
-    lanes: LaneSettings,
-}
-
-/// What the user or a guide has marked.
-#[derive(Default, PartialEq)]
-struct Marks {
-    chosen: [Option<RecordId>; 2],
-    ringed: Vec<RecordId>,
-    evidence: Vec<MessageId>,
+    choices: Choices,
 }
 
 #[derive(Default)]
@@ -59,7 +48,7 @@ pub(super) struct RowsState {
     pub(super) is_long: Option<bool>,
     /// The rows are `None` if the run has too many events.
     fitted: Option<(RowsKey, Option<Rc<Rows>>)>,
-    marked: Option<(Marks, Rc<Rows>)>,
+    marked: Option<(Pointer, Rc<Rows>)>,
     /// The part to paint, from the upper edge of the first row.
     window: Option<Range<f32>>,
 }
@@ -77,17 +66,21 @@ impl RowsState {
 
 impl Session {
     pub fn shows_rows(&self) -> bool {
-        let is_wanted = match self.view.detail.chosen_level() {
-            Some(DetailLevel::Overview) => true,
-            Some(DetailLevel::Automatic) => {
-                self.view.rows.is_long == Some(true) && !self.player.has_been_live()
-            }
-            _ => false,
-        };
-        is_wanted
-            && self.view.offers_rows(&self.document)
-            && self.view.viewport.axis() == Axis::Story
+        matches!(
+            self.drawn_detail(),
+            DetailLevel::Steps | DetailLevel::Overview
+        ) && self.view.offers_rows(&self.document)
             && !is_too_long_for_rows(self)
+    }
+
+    /// Whether the run has rows unless the user chooses otherwise.
+    pub(crate) fn opens_as_rows(&self) -> bool {
+        self.view.rows.is_long == Some(true) && !self.player.has_been_live()
+    }
+
+    /// Whether the automatic level of detail has been resolved for this run.
+    pub(crate) fn has_direction(&self) -> bool {
+        self.view.rows.is_long.is_some()
     }
 
     /// Whether the button "Whole run" has a purpose: the diagram scrolls, or is not what it would
@@ -106,13 +99,9 @@ impl Session {
         marked.or(fitted.as_ref())
     }
 
-    /// The number of the step with this index. The rows count as their figure does, which leaves out
-    /// a few steps, such as an election within a shared lane.
+    /// The number of the step with this index, if it has one.
     pub fn step_number(&self, index: usize) -> Option<usize> {
-        match self.rows() {
-            Some(rows) => Some(self.view.row_of_step(rows, index)? + 1),
-            None => Some(index + 1),
-        }
+        self.view.story.steps().get(index)?.event.number
     }
 
     /// The position of the row that the cursor is in.
@@ -206,18 +195,23 @@ impl Session {
 
     pub(crate) fn needs_rows(&self, width: f32) -> bool {
         let state = &self.view.rows;
-        let marks = state.marked.as_ref().map(|(marks, _)| marks);
+        let pointer = state.marked.as_ref().map(|(pointer, _)| pointer);
         state
             .fitted
             .as_ref()
             .is_none_or(|(key, _)| *key != rows_key(self, width))
-            || *marks.unwrap_or(&Marks::default()) != current_marks(self)
+            || *pointer.unwrap_or(&Pointer::default()) != current_pointer(self)
     }
 }
 
 impl View {
     /// Whether the page has room for rows, and no tool needs a time axis.
     pub fn offers_rows(&self, document: &Document) -> bool {
+        self.may_leave_summary(document) && self.rows.room != Some(RowsRoom::AxisOnly)
+    }
+
+    /// Whether less than the summary may be drawn. Some tools and guides need each of its events.
+    pub fn may_leave_summary(&self, document: &Document) -> bool {
         let has_other_tool = self.drawing || self.question.is_open() || self.has_tool();
         self.rows.room.is_some() && !has_other_tool && document.comparison().is_none()
     }
@@ -239,7 +233,7 @@ impl View {
 
 fn is_too_long_for_rows(s: &Session) -> bool {
     matches!(&s.view.rows.fitted, Some((key, None))
-        if key.run == s.run_key() && key.detail == s.view.detail)
+        if key.run == s.run_key() && key.choices == s.choices())
 }
 
 /// The rows of the script's line at the caret, or else the current one.
@@ -260,54 +254,33 @@ fn rows_key(s: &Session, width: f32) -> RowsKey {
         record_count: s.whole_run().map(|(run, _)| run.trace().len()),
         width,
         room: s.view.rows.room,
-        detail: s.view.detail.clone(),
-        lanes: s.view.lane_settings.clone(),
+        choices: s.choices(),
     }
 }
 
-fn current_marks(s: &Session) -> Marks {
+fn current_pointer(s: &Session) -> Pointer {
     let mut ringed = s.view.selection.highlighted().to_vec();
     ringed.extend(
         s.view
             .pinned_explanation(&s.document)
             .map(|explanation| explanation.event),
     );
-    Marks {
-        chosen: s.view.selection.selected(),
-        ringed,
-        evidence: s.highlighted_arrows(),
-    }
-}
-
-/// The settings from which the rows are made, without the cursor and the selection.
-fn view_for_rows(s: &Session, width: f32) -> DiagramView {
-    DiagramView {
-        width,
-        axis: Axis::Story,
-        folded: true,
-        now_us: None,
-        seen_us: None,
-        cut: None,
-        ..s.view_for_framing()
-    }
-}
-
-fn with_marks(s: &Session, rows: &Rows, marks: &Marks) -> Option<Rows> {
-    let (run, index) = s.whole_run()?;
-    let view = DiagramView {
-        chosen: marks.chosen,
-        ringed: marks.ringed.clone(),
-        evidence: marks.evidence.clone(),
+    let chosen = s.view.selection.selected();
+    let is_violating = |id| {
+        s.rows()
+            .is_some_and(|rows| rows.view().selection.lit.contains(&id))
+    };
+    Pointer {
         // Light cones would fade what an explained event waits for, or contradicts.
-        focus: match marks.chosen {
-            [Some(id), None] if marks.ringed.is_empty() && !rows.view().lit.contains(&id) => {
-                Some(id)
-            }
+        focus: match chosen {
+            [Some(id), None] if ringed.is_empty() && !is_violating(id) => Some(id),
             _ => None,
         },
-        ..rows.view().clone()
-    };
-    rows.with_marks(run, index, &view)
+        chosen,
+        ringed,
+        evidence: s.highlighted_arrows(),
+        ..Pointer::default()
+    }
 }
 
 impl Viewer<'_> {
@@ -321,18 +294,12 @@ impl Viewer<'_> {
         let Some((run, index)) = self.whole_run() else {
             return;
         };
-        let width = if self.document.has_script() {
-            BESIDE_SCRIPT_WIDTH_PX
-        } else {
-            LAPTOP_WIDTH_PX
+        let choices = Choices {
+            detail: DetailLevel::Automatic,
+            ..self.choices()
         };
-        let mut view = view_for_rows(self, width);
-        view.excerpt.events = self.view.drawn_steps().collect();
-        let story = self.view.story.episodes();
-        let is_long = run.names().len() <= PROCESSES_MAX
-            && !view.excerpt.events.is_empty()
-            && !Framing::is_clean_row(run, index, view, story);
-        self.view_mut().rows.is_long = Some(is_long);
+        let detail = automatic_detail(run, index, self.view.story.episodes(), &choices);
+        self.view_mut().rows.is_long = Some(detail == DetailLevel::Steps);
     }
 
     /// Lays out the rows again, as far as they are out of date.
@@ -346,25 +313,25 @@ impl Viewer<'_> {
             .is_none_or(|(known, _)| *known != key)
         {
             let wants_sentences = key.room == Some(RowsRoom::WithSentences);
+            self.update_plan();
             let rows = self.whole_run().and_then(|(run, index)| {
-                let story = self.view.story.episodes();
-                Rows::fit(
-                    run,
-                    index,
-                    view_for_rows(self, width),
-                    story,
-                    wants_sentences,
-                )
+                let selection = self
+                    .view
+                    .planned(&self.document)
+                    .filter(|planned| planned.wants_rows)?;
+                Rows::fit(run, index, selection.clone(), width, wants_sentences)
             });
             self.view_mut().rows.fitted = Some((key, rows.map(Rc::new)));
         }
 
         self.player_mut().playback.forget_axis_position();
         self.view_mut().rows.marked = None;
-        let marks = current_marks(self);
-        if marks != Marks::default() {
-            let marked = self.rows().and_then(|rows| with_marks(self, rows, &marks));
-            self.view_mut().rows.marked = marked.map(|rows| (marks, Rc::new(rows)));
+        let pointer = current_pointer(self);
+        if pointer != Pointer::default() {
+            let marked = self.rows().zip(self.whole_run());
+            let marked = marked
+                .and_then(|(rows, (run, index))| rows.with_pointer(run, index, pointer.clone()));
+            self.view_mut().rows.marked = marked.map(|rows| (pointer, Rc::new(rows)));
         }
     }
 
@@ -385,9 +352,9 @@ impl Viewer<'_> {
             let level = if had_rows {
                 DetailLevel::Summary
             } else {
-                DetailLevel::Overview
+                DetailLevel::Steps
             };
-            self.view_mut().detail.choose_level(Some(level));
+            self.view_mut().detail.choose_level(level);
             self.view_mut().detail.before_toggle = Some(before);
             self.set_axis(Axis::Story);
         }

@@ -248,7 +248,7 @@ impl StoryState {
     ) -> StepHeading {
         StepHeading {
             id: self.steps[index].event.id,
-            number: index + 1,
+            number: self.steps[index].event.number.unwrap_or_default(),
             text: words.map(|step| step.heading.clone()).unwrap_or_default(),
             short_text: words
                 .map(|step| step.short_heading.clone())
@@ -281,10 +281,14 @@ impl StoryState {
         headings
     }
 
-    /// The indices of the steps that cover some records.
-    pub(super) fn steps_among(&self, records: Range<RecordId>) -> Range<usize> {
+    /// The indices of the numbered steps that cover some records.
+    pub(super) fn numbered_steps_among(
+        &self,
+        records: Range<RecordId>,
+    ) -> impl Iterator<Item = usize> {
         let count_before = |id: RecordId| self.steps.partition_point(|step| step.event.id < id);
-        count_before(records.start).saturating_sub(1)..count_before(records.end)
+        let covering = count_before(records.start).saturating_sub(1)..count_before(records.end);
+        covering.filter(|&index| self.steps[index].event.number.is_some())
     }
 
     /// The index of the last step that the cursor has reached.

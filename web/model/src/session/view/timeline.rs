@@ -4,16 +4,19 @@ use super::forecast::Forecast;
 use crate::session::{
     DetailSettings, Document, LIVE_RECORDS_MAX, LaneSettings, Session, View, Viewer,
 };
-use lightcone_diagram::{Axis, DiagramView, Framing, LaneChoice, Mode, Timeline};
+use lightcone_diagram::{Axis, Background, DetailLevel, DiagramView, Framing, Mode, Timeline};
 use lightcone_trace::NodeId;
+use lightcone_trace::RecordId;
+use std::ops::Range;
 
 /// What the positions on a timeline depend on, apart from its records.
 #[derive(PartialEq)]
 pub(super) struct TimelineKey {
     run_generation: u32,
     detail: DetailSettings,
+    level: DetailLevel,
     lanes: LaneSettings,
-    expanded: Vec<NodeId>,
+    joined: Vec<NodeId>,
 }
 
 impl Session {
@@ -31,12 +34,11 @@ impl Session {
     }
 
     /// Adds only the steps in view, so that a frame costs the same however long the run is.
-    pub(super) fn add_steps_to_timeline(&self, view: &mut DiagramView) {
-        let (first, end) =
-            lightcone_diagram::visible_records(self.run().trace(), self.index(), view);
+    pub(super) fn add_steps_to_timeline(&self, view: &mut DiagramView, records: Range<RecordId>) {
         let mut headings = Vec::new();
-        for step in self.view.story.steps_among(first..end) {
-            view.excerpt
+        for step in self.view.story.numbered_steps_among(records) {
+            view.selection
+                .excerpt
                 .events
                 .push(self.view.story.steps()[step].event.clone());
             headings.push(self.heading_at_cursor(step));
@@ -58,31 +60,21 @@ impl Viewer<'_> {
         let previous = self.view_mut().timeline.take();
         let mut view = self.view_for_framing();
         // A live run passes its limit by one frame, but a seek can take it much further.
-        let lanes =
-            if self.player.has_been_live() && self.run().trace().len() < 2 * LIVE_RECORDS_MAX {
-                LaneChoice::all(self.index())
-            } else {
-                let forecast = self.view.forecast.as_ref()?;
-                let mut whole = view.clone();
-                if !forecast.is_long() {
-                    whole.excerpt.events = self.view.drawn_steps().collect();
-                }
-                match Framing::fit(
-                    forecast.run(),
-                    forecast.index(),
-                    whole,
-                    self.view.story.episodes(),
-                ) {
-                    Ok(framing) => return Some(framing),
-                    Err(lanes) => lanes,
-                }
-            };
+        let is_live =
+            self.player.has_been_live() && self.run().trace().len() < 2 * LIVE_RECORDS_MAX;
+        if !is_live {
+            let forecast = self.view.forecast.as_ref()?;
+            if let Some(framing) = Framing::fit(forecast.run(), forecast.index(), &view) {
+                return Some(framing);
+            }
+        }
 
         let key = TimelineKey {
             run_generation: self.document.scenario_cache_key().run_generation,
             detail: self.view.detail.clone(),
             lanes: self.view.lane_settings.clone(),
-            expanded: lanes.expanded.clone(),
+            level: self.drawn_detail(),
+            joined: view.selection.lanes.joined.clone(),
         };
         let mut timeline = match previous {
             Some((previous_key, timeline)) if previous_key == key => timeline,
@@ -90,15 +82,16 @@ impl Viewer<'_> {
         };
         let (run, index) = self.whole_run().unwrap_or((self.run(), self.index()));
         let mut headings = Vec::new();
-        view.lit = run.cited_records();
-        view.left_out = lanes.idle;
-        view.expanded = view.expanded_after_toggling(&lanes.expanded);
+        view.selection.lit = run.cited_records();
+        view.selection.background = Background::Skipped;
+        view.selection.excerpt.events.clear();
         for step in self
             .view
             .story
-            .steps_among(timeline.context_start()..run.trace().len())
+            .numbered_steps_among(timeline.context_start()..run.trace().len())
         {
-            view.excerpt
+            view.selection
+                .excerpt
                 .events
                 .push(self.view.story.steps()[step].event.clone());
             headings.push(self.view.story.heading(step));
@@ -107,10 +100,7 @@ impl Viewer<'_> {
         view.mode = Mode::Timeline(headings);
         let framing = timeline.extend(run, index, &view, self.player.has_been_live());
         self.view_mut().timeline = Some((key, timeline));
-        Some(Framing {
-            expanded: lanes.expanded,
-            ..framing
-        })
+        Some(framing)
     }
 
     /// Call this before an action changes what follows the cursor.

@@ -6,7 +6,7 @@ use crate::index::has_mark;
 use crate::layout::painter::{BandSpan, Font, MarkSpot, SMALL_FONT};
 use crate::scene::theme::ColourRole;
 use crate::scene::{Rect, Shape};
-use crate::select::drawing::Content;
+use crate::select::drawing::Drawing;
 use lightcone_trace::hints::{BandHint, BandShape, Hue};
 use lightcone_trace::{RecordId, RecordKind};
 use std::sync::Arc;
@@ -18,8 +18,8 @@ const DENSE_MARKS_MAX: usize = 400;
 
 impl RunRow<'_> {
     pub(super) fn draw_lanes(&mut self) {
-        for lane in 0..self.content.lanes.all.len() {
-            let is_thin = self.content.lanes.all[lane].is_thin;
+        for lane in 0..self.drawing.lanes.all.len() {
+            let is_thin = self.drawing.lanes.all[lane].is_thin;
             let alpha = if is_thin { 0.5 } else { 1.0 };
             self.painter
                 .draw_lane(self.lane_y(lane), self.plot.x, self.plot.right(), alpha);
@@ -27,13 +27,13 @@ impl RunRow<'_> {
                 self.collect_bands(lane);
             }
         }
-        for lane in 0..self.content.lanes.all.len() {
+        for lane in 0..self.drawing.lanes.all.len() {
             self.collect_cones(lane);
         }
 
         // Solid bands are drawn after the arrows, if the view has any.
         for band in &self.bands {
-            if !band.is_solid() || self.content.is_dense {
+            if !band.is_solid() || self.drawing.is_dense {
                 self.painter.draw_band(band);
             }
         }
@@ -41,8 +41,8 @@ impl RunRow<'_> {
 
     /// Adds a lane's bands to the list.
     fn collect_bands(&mut self, lane: usize) {
-        let Content { lanes, records, .. } = &self.content;
-        let starts = self.index.hints.lane_bands(&lanes.all[lane], records);
+        let Drawing { lanes, records, .. } = &self.drawing;
+        let starts = lanes.all[lane].bands(self.index, records);
         // What a process starts with reaches to the left edge, even if the axis starts later than
         // the run.
         let x_of = |id: RecordId| {
@@ -71,7 +71,7 @@ impl RunRow<'_> {
                 y: self.lane_y(lane),
                 from: left,
                 to,
-                hint: self.content.words.band(hint),
+                hint: self.drawing.words.band(hint),
                 is_darker: false,
             };
             if to - left >= 1.5 {
@@ -82,7 +82,7 @@ impl RunRow<'_> {
 
                 // A box replaces the marks in it, which only works if it can show its word.
                 let may_be_box =
-                    || self.view.shares_marks() && self.painter.has_room_for_word(&span);
+                    || self.view.selection.shares_marks() && self.painter.has_room_for_word(&span);
                 if span.is_solid() && !may_be_box() {
                     let plain = Arc::make_mut(&mut span.hint);
                     plain.shape = BandShape::Plain;
@@ -109,7 +109,8 @@ impl RunRow<'_> {
     }
 
     pub(super) fn has_unknown_future(&self) -> bool {
-        self.view.now_us.is_some() && (self.view.is_timeline() || self.projection.scale.is_none())
+        self.view.cursor.now_us.is_some()
+            && (self.view.is_timeline() || self.projection.scale.is_none())
     }
 
     /// How far the run has got.
@@ -120,7 +121,7 @@ impl RunRow<'_> {
 
     /// Adds bands for the causal past and future of the event in focus.
     fn collect_cones(&mut self, lane: usize) {
-        for cone in self.content.cones(lane) {
+        for cone in self.drawing.cones(lane) {
             let [from, to] = cone.span.map(|id| Some(self.projection.x_of(id?)));
             self.bands.push(BandSpan {
                 y: self.lane_y(lane),
@@ -170,8 +171,8 @@ impl RunRow<'_> {
             .index
             .changes()
             .iter()
-            .chain(&self.view.hits)
-            .filter(|id| self.content.records.contains(id));
+            .chain(&self.view.pointer.hits)
+            .filter(|id| self.drawing.records.contains(id));
         for id in marked.copied().take(DENSE_MARKS_MAX).collect::<Vec<_>>() {
             self.draw_lone_mark(id);
         }
@@ -179,9 +180,9 @@ impl RunRow<'_> {
 
     /// The number of events in each column, lane after lane.
     fn count_events(&self, columns: usize) -> Vec<u32> {
-        let mut counts = vec![0; self.content.lanes.all.len() * columns];
-        let mut first = self.content.records.start;
-        let end = self.content.records.end;
+        let mut counts = vec![0; self.drawing.lanes.all.len() * columns];
+        let mut first = self.drawing.records.start;
+        let end = self.drawing.records.end;
 
         // There may be 100,000 records, so find each column's bounds instead of each record's
         // position.
@@ -200,7 +201,7 @@ impl RunRow<'_> {
                 let record = self.trace.record(id);
                 if has_mark(record.kind)
                     && record.kind != RecordKind::Link
-                    && let Some(lane) = self.content.lanes.open(record.node)
+                    && let Some(lane) = self.drawing.lanes.open(record.node)
                 {
                     counts[lane * columns + column] += 1;
                 }
@@ -212,7 +213,7 @@ impl RunRow<'_> {
 
     fn draw_lone_mark(&mut self, id: RecordId) {
         let record = self.trace.record(id);
-        let Some(lane) = self.content.lanes.open(record.node) else {
+        let Some(lane) = self.drawing.lanes.open(record.node) else {
             return;
         };
         let at = (self.projection.x_of(id), self.lane_y(lane));

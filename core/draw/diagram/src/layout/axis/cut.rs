@@ -17,7 +17,7 @@ const LABEL_COST_MAX: f32 = 10.0;
 impl RunRow<'_> {
     /// Draws the lab's own cuts, unless the user is drawing one.
     pub(super) fn draw_hinted_cuts(&mut self) {
-        let cuts = if self.view.cut.is_none() {
+        let cuts = if self.view.pointer.cut.is_none() {
             self.index.hints.cuts()
         } else {
             &[]
@@ -46,11 +46,11 @@ impl RunRow<'_> {
         let crossing = |lane: usize| {
             let id = *cut
                 .first_outside
-                .get(&self.content.lanes.all[lane].node)
+                .get(&self.drawing.lanes.all[lane].node)
                 .filter(|id| **id < self.trace.len())?;
             Some((self.x_before(id, lane), self.lane_y(lane)))
         };
-        let crossings = Vec::from_iter((0..self.content.lanes.all.len()).map(crossing));
+        let crossings = Vec::from_iter((0..self.drawing.lanes.all.len()).map(crossing));
 
         let mut lines = cut_lines(&crossings, reach);
         lines.retain(|[from, to]| {
@@ -64,7 +64,7 @@ impl RunRow<'_> {
 
         // The label goes below or above one of the crossings, preferably the lowest.
         let style = Font::PLAIN.bold().with_halo();
-        let label = self.content.words.label(&cut.label);
+        let label = self.drawing.words.label(&cut.label);
         let Size { w, h } = self.painter.text_size(&label, style);
         let mut in_row = Vec::from_iter(crossings.into_iter().flatten());
         in_row.retain(|at| self.is_in_row(at.0));
@@ -86,7 +86,7 @@ impl RunRow<'_> {
             .point_of(id)
             .map_or_else(|| self.projection.x_of(id), |at| at.0);
         let earlier = self
-            .content
+            .drawing
             .marks
             .iter()
             .zip(&self.spots)
@@ -102,14 +102,16 @@ impl RunRow<'_> {
     }
 
     pub(super) fn draw_cut(&mut self) {
-        let Some(cut) = &self.view.cut else { return };
+        let Some(cut) = &self.view.pointer.cut else {
+            return;
+        };
         let lanes = (0..).zip(&self.painter.scene.lanes);
         let handles: Vec<Point> = lanes
             .zip(&cut.handles)
             .map(|((node, &y), &(units, bound))| (self.cut_x(node, units, bound), y))
             .collect();
         let in_order: Vec<Point> = self
-            .content
+            .drawing
             .lanes
             .all
             .iter()
@@ -135,7 +137,7 @@ impl RunRow<'_> {
 
     /// `bound` is the first record outside the cut.
     fn cut_x(&self, node: NodeId, units: f64, bound: RecordId) -> f32 {
-        let marks = self.content.marks.iter().zip(&self.spots);
+        let marks = self.drawing.marks.iter().zip(&self.spots);
         let sides = marks
             .filter(|(mark, _)| self.trace.record(mark.id).node == node)
             .map(|(mark, spot)| (spot.at.0, mark.id < bound));

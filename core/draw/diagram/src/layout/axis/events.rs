@@ -25,7 +25,7 @@ const SHORT_NOTE_CHARS: usize = 12;
 
 impl RunRow<'_> {
     pub(super) fn place_marks(&mut self) {
-        let marks = self.content.marks.iter();
+        let marks = self.drawing.marks.iter();
         self.spots = marks.map(|mark| self.new_spot(mark)).collect();
         self.painter.arrange_marks(&mut self.spots);
     }
@@ -35,9 +35,9 @@ impl RunRow<'_> {
         let at = (self.projection.x_of(mark.id), self.lane_y(mark.lane));
         let extent = |clock: &Clock| self.painter.upright(clock.width(), clock.size + 4.0).w;
         MarkSpot {
-            alpha: self.content.alpha_of(mark.id),
+            alpha: self.drawing.alpha_of(mark.id),
             is_faint: mark.is_faint,
-            chip: mark.chip.clone(),
+            chip: mark.chip.clone().filter(|_| mark.bar.is_none()),
             pin: (mark.chip.is_some() && self.view.axis == Axis::Time).then_some(at),
             clock_px: mark.clock.as_ref().map_or(0.0, |clock| extent(clock) + 7.0),
             ..MarkSpot::new(mark.kind, mark.lane, at, ColourRole::ink(mark.hue))
@@ -52,7 +52,7 @@ impl RunRow<'_> {
     }
 
     pub(super) fn draw_marks(&mut self) {
-        for (mark, spot) in self.content.marks.iter().zip(&self.spots) {
+        for (mark, spot) in self.drawing.marks.iter().zip(&self.spots) {
             if !self.is_in_row(spot.x) {
                 continue;
             }
@@ -64,10 +64,10 @@ impl RunRow<'_> {
             let pinned = shared
                 .iter()
                 .copied()
-                .filter(|id| self.content.is_pinned(*id));
+                .filter(|id| self.drawing.is_pinned(*id));
             for owner in pinned.chain([id]) {
                 self.painter.owner = Some(ShapeOwner::Event(owner));
-                if self.is_in_box(spot.x, spot.lane) {
+                if mark.bar.is_some() || self.is_in_box(spot.x, spot.lane) {
                     self.painter.draw_anchor(spot.at);
                 } else {
                     self.painter.draw_mark(spot);
@@ -91,12 +91,12 @@ impl RunRow<'_> {
     /// A summary has no marks for the starts of processes, but scripts locate them to find the
     /// lanes.
     pub(super) fn locate_boots(&mut self) {
-        let at_start = 0..self.trace.count_until(0).min(self.content.records.end);
+        let at_start = 0..self.trace.count_until(0).min(self.drawing.records.end);
         for id in at_start.filter(|&id| self.trace.record(id).kind == RecordKind::Boot) {
-            let lane = self.content.lanes.open(self.trace.record(id).node);
+            let lane = self.drawing.lanes.open(self.trace.record(id).node);
             let x = self.projection.x_of(id);
             if let Some(lane) = lane
-                && self.content.mark_of(id).is_none()
+                && self.drawing.mark_of(id).is_none()
                 && self.is_in_row(x)
             {
                 self.painter.add_hitbox(id, (x, self.lane_y(lane)), true);
@@ -106,7 +106,7 @@ impl RunRow<'_> {
 
     /// The emphasis of the records that a mark stands for.
     pub(super) fn emphasis(&self, represents: &dyn Fn(RecordId) -> bool) -> Emphasis {
-        self.content.emphasis(&self.offending, represents)
+        self.drawing.emphasis(&self.offending, represents)
     }
 
     pub(super) fn draw_clocks(&mut self) {
@@ -118,13 +118,13 @@ impl RunRow<'_> {
         // Searching for places that cannot exist would only slow down a long run.
         if needed_px > 4.0 * self.plot.w * self.painter.lane_ys.len() as f32 {
             let count = clocked.len();
-            clocked.retain(|&i| self.run.event_name(self.content.marks[i].id).is_some());
+            clocked.retain(|&i| self.run.event_name(self.drawing.marks[i].id).is_some());
             self.painter.scene.clockless += (count - clocked.len()) as u32;
         }
 
         for (n, &i) in clocked.iter().enumerate() {
             let spot = &self.spots[i];
-            let clock = self.content.marks[i].clock.as_ref();
+            let clock = self.drawing.marks[i].clock.as_ref();
             let is_near =
                 |other: &&MarkSpot| (other.x - spot.x).abs() < NEIGHBOUR_PX + spot.clock_px;
             let (before, after) = self.spots.split_at(i);
@@ -165,10 +165,10 @@ impl RunRow<'_> {
     /// Writes "a" and "b" at the two events that are being compared.
     pub(super) fn draw_selection_letters(&mut self) {
         // They would be mistaken for the names that the user or a caption has given.
-        if self.run.has_event_names() || !self.view.named.is_empty() {
+        if self.run.has_event_names() || !self.view.selection.named.is_empty() {
             return;
         }
-        for (id, letter) in self.view.chosen.into_iter().zip(["a", "b"]) {
+        for (id, letter) in self.view.pointer.chosen.into_iter().zip(["a", "b"]) {
             if let Some(at) = id.and_then(|id| Some(self.spot_of(id)?.at))
                 && self.is_in_row(at.0)
             {
@@ -185,8 +185,8 @@ impl RunRow<'_> {
             return;
         }
         // Steps say what matters; without them, the lab's callouts do.
-        let has_steps = self.view.excerpt.events.len() > 1;
-        for (i, (mark, spot)) in self.content.marks.iter().zip(&self.spots).enumerate() {
+        let has_steps = self.view.selection.excerpt.events.len() > 1;
+        for (i, (mark, spot)) in self.drawing.marks.iter().zip(&self.spots).enumerate() {
             if !self.is_in_row(spot.x) {
                 continue;
             }
@@ -201,7 +201,7 @@ impl RunRow<'_> {
                 // Above or below a track, the note would seem to belong to the next one, so try the
                 // track itself first.
                 let is_on_track = self.painter.track_spacing.is_some()
-                    && self.content.lanes.all[mark.lane].track.is_some();
+                    && self.drawing.lanes.all[mark.lane].track.is_some();
                 if is_on_track {
                     let y = y - h / 2.0;
                     let inline = [x + 9.0, x + 28.0].map(|x| (Rect { x, y, w, h }, 0.0));

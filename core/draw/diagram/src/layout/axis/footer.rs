@@ -2,17 +2,17 @@
 
 use super::RunRow;
 use crate::index::axis::Axis;
-use crate::layout::legend::DiagramNote;
 use crate::layout::painter::ArrowLine;
-use crate::select::drawing::DrawnSymbols;
+use crate::layout::styling::DrawnSymbols;
+
 use lightcone_trace::RecordKind;
 use std::collections::BTreeSet;
 
 impl RunRow<'_> {
     pub(super) fn describe_symbols(&mut self, lines: &[ArrowLine]) {
         let mut kinds = BTreeSet::new();
-        for spot in &self.spots {
-            if self.is_in_row(spot.x) && !self.is_in_box(spot.x, spot.lane) {
+        for (mark, spot) in self.drawing.marks.iter().zip(&self.spots) {
+            if mark.bar.is_none() && self.is_in_row(spot.x) && !self.is_in_box(spot.x, spot.lane) {
                 kinds.insert(spot.kind);
             }
         }
@@ -26,12 +26,12 @@ impl RunRow<'_> {
             lines,
             bands,
         };
-        self.painter.scene.legend = self.content.legend(&drawn);
+        self.painter.scene.footer.legend = self.drawing.legend(&drawn);
     }
 
     pub(super) fn write_note(&mut self) {
         let mut remarks = Vec::new();
-        if self.content.is_dense {
+        if self.drawing.is_dense {
             remarks.push("Too many events to draw. Zoom in to see messages.".into());
         }
 
@@ -47,17 +47,20 @@ impl RunRow<'_> {
 
         let mut arrows = self.painter.scene.arrows.iter();
         if self.run.scenario().setup.ends_holding()
-            && self.view.seen_us.is_none()
+            && self.view.cursor.seen_us.is_none()
             && arrows.any(|arrow| arrow.in_flight)
         {
             remarks.push("Dashed arrows that end between lanes are still in transit.".into());
         }
-        if !self.sides.is_empty() {
-            remarks.extend(self.content.explain_sides());
+        remarks.extend(self.drawing.explain_bars());
+        if self.view.footer {
+            remarks.extend(self.drawing.explain_group());
         }
-        remarks.extend(self.content.remarks_on_marks(self.painter.scene.clockless));
+        if !self.sides.is_empty() {
+            remarks.extend(self.drawing.explain_sides(self.view.footer));
+        }
+        remarks.extend(self.drawing.remarks_on_marks(self.painter.scene.clockless));
 
-        let hidden = self.content.hidden_things();
-        self.painter.scene.note = DiagramNote { remarks, hidden };
+        self.painter.scene.footer.note = self.drawing.note(remarks);
     }
 }

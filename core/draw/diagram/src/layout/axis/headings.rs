@@ -38,7 +38,7 @@ impl RunRow<'_> {
             .rfind(|heading| heading.id < self.frame.position);
         let mut written_to = self.plot.x;
         for (i, &(heading, x)) in placed.iter().enumerate() {
-            let is_current = self.view.now_us.is_some() && current == Some(heading);
+            let is_current = self.view.cursor.now_us.is_some() && current == Some(heading);
             let ink = if is_current {
                 ColourRole::Accent
             } else {
@@ -68,7 +68,7 @@ impl RunRow<'_> {
         let wordings = [&heading.text, &heading.short_text].into_iter();
         let mut wordings = wordings
             .filter(|text| !text.is_empty())
-            .map(|text| self.content.words.label(text));
+            .map(|text| self.drawing.words.label(text));
         if let Some(text) = wordings.find(|text| left + font.width(text) < end) {
             left = self.write_above_lanes(left, text, font);
         }

@@ -22,7 +22,7 @@ const SUBTITLE_SPACING_MIN: f32 = 34.0;
 
 fn has_chevron(lane: &Lane, view: &DiagramView) -> bool {
     (lane.is_group || lane.leads_open_group)
-        && view.now_us.is_some()
+        && view.cursor.now_us.is_some()
         && view.orientation == Orientation::Right
 }
 
@@ -58,7 +58,7 @@ pub(super) fn names_extent(lanes: &Lanes, view: &DiagramView) -> f32 {
 
 impl RunRow<'_> {
     pub(super) fn draw_lane_names(&mut self) {
-        for (i, lane) in self.content.lanes.all.clone().iter().enumerate() {
+        for (i, lane) in self.drawing.lanes.all.clone().iter().enumerate() {
             if !lane.is_continuation {
                 self.draw_lane_name(i, lane);
             }
@@ -102,7 +102,6 @@ impl RunRow<'_> {
 
     fn draw_lane_name(&mut self, position: usize, lane: &Lane) {
         let y = self.painter.scene.lanes[usize::from(lane.node)];
-        let tracks = self.content.lanes.tracks_from(position);
         let is_vertical = self.painter.is_vertical();
         let spacing = self.painter.lane_spacing;
         let breadth = if lane.is_thin {
@@ -115,12 +114,7 @@ impl RunRow<'_> {
         let room = breadth + y - self.lane_y(position);
         let full_size = if lane.is_thin { SMALL_FONT } else { NAME_FONT };
         let size = full_size.min(room.max(7.0));
-        let is_idle = self.view.fade_idle
-            && !self
-                .content
-                .marks
-                .iter()
-                .any(|mark| tracks.contains(&mark.lane) && mark.id < self.frame.position);
+        let is_idle = self.view.selection.lanes.faded.contains(&lane.node);
         let ink = if lane.is_thin || is_idle {
             ColourRole::Muted
         } else {
@@ -131,7 +125,7 @@ impl RunRow<'_> {
         let available_px = if is_vertical {
             breadth - 6.0
         } else {
-            self.plot.x - NAME_MARGIN - 8.0 - subjects_extent(&self.content.lanes)
+            self.plot.x - NAME_MARGIN - 8.0 - subjects_extent(&self.drawing.lanes)
         };
         let name = style.truncate(&lane.name, available_px);
         let has_subtitle =

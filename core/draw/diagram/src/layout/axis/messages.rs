@@ -31,11 +31,11 @@ const CROSS_ROOM: f32 = 14.0;
 impl RunRow<'_> {
     /// The arrows in view, from left to right.
     pub(super) fn arrow_lines(&self) -> Vec<ArrowLine> {
-        let mut arrows = Vec::from_iter(&self.content.arrows);
+        let mut arrows = Vec::from_iter(&self.drawing.arrows);
         arrows.sort_by_cached_key(|drawn| drawn.arrow.origin);
         let mut lines = Vec::from_iter(arrows.into_iter().map(|drawn| self.finished_line(drawn)));
 
-        let waiting = self.content.arrows.iter();
+        let waiting = self.drawing.arrows.iter();
         lines.extend(waiting.filter_map(|drawn| self.waiting_line(drawn)));
 
         // Add the messages whose ends are not known yet.
@@ -64,7 +64,7 @@ impl RunRow<'_> {
 
     /// Adds the messages that wait at a paused process, and so are not in transit.
     fn add_waiting_lines(&self, lines: &mut Vec<ArrowLine>) {
-        for message in self.content.unreceived_messages() {
+        for message in self.drawing.unreceived_messages() {
             let mut flights = self.frame.in_flight.iter();
             if flights.any(|flight| flight.message == Some(message.id)) {
                 continue;
@@ -141,18 +141,18 @@ impl RunRow<'_> {
 
     fn is_flight_shown(&self, flight: &InFlightFrame) -> bool {
         let is_listed = match flight.message {
-            Some(message) if !flight.link => self.content.shows_message(message),
-            _ => !self.view.hidden.contains(&LINK_LAYER),
+            Some(message) if !flight.link => self.drawing.shows_message(message),
+            _ => !self.view.selection.hidden.contains(&LINK_LAYER),
         };
         // The page lists held messages beside the diagram. The user's own are part of the picture
         // too.
         let scenario = self.run.scenario();
         let is_in_tray = scenario.setup.ends_holding()
-            && self.view.now_us.is_some()
+            && self.view.cursor.now_us.is_some()
             && scenario.lab.script_profile().rows.is_none();
         is_listed
             && !is_in_tray
-            && flight.origin < self.content.records.end
+            && flight.origin < self.drawing.records.end
             && !self.index.excludes(flight.origin)
     }
 
@@ -203,19 +203,19 @@ impl RunRow<'_> {
 
         let mut line = self.styled_line(hitbox, &drawn.hint, end);
         if !line.wordings.is_empty() {
-            line.wordings = self.content.wordings_of(drawn);
+            line.wordings = self.drawing.wordings_of(drawn);
         } else if self.ends_in_foreign_box(drawn) {
-            line.wordings = self.content.label_without_box(drawn);
+            line.wordings = self.drawing.label_without_box(drawn);
         }
         if end != ArrowEnd::Lost {
-            line.alpha = line.alpha.min(self.content.alpha_of(arrow.end));
+            line.alpha = line.alpha.min(self.drawing.alpha_of(arrow.end));
         }
 
         // Fade an arrow that touches a thin lane, or has neither end in the picture.
         let is_thin = drawn
             .lanes
             .iter()
-            .any(|&lane| self.content.lanes.all[lane].is_thin);
+            .any(|&lane| self.drawing.lanes.all[lane].is_thin);
         let is_passing = from.0 < self.plot.x && to.0 > self.plot.right() && self.view.rows <= 1;
         if (is_thin || is_passing) && !self.is_evidence(&hitbox) {
             line.alpha = line.alpha.min(MINOR_ALPHA);
@@ -228,8 +228,7 @@ impl RunRow<'_> {
     fn ends_in_foreign_box(&self, drawn: &Transmission) -> bool {
         let end = drawn.arrow.end;
         let lane = drawn.lanes[1];
-        let hints = &self.index.hints;
-        let starts = hints.lane_bands(&self.content.lanes.all[lane], &(end..end + 1));
+        let starts = self.drawing.lanes.all[lane].bands(self.index, &(end..end + 1));
         let earlier = starts.first().filter(|start| start.record < end);
         let band = earlier.and_then(|start| start.band.as_deref());
         band.is_some_and(|band| band.shape == BandShape::Solid)
@@ -251,22 +250,22 @@ impl RunRow<'_> {
         line.hitbox.from = line.hitbox.to;
         line.hitbox.to = to;
         line.end = ArrowEnd::Head(gap);
-        Some(line.into_wait(self.content.words.label("waits")))
+        Some(line.into_wait(self.drawing.words.label("waits")))
     }
 
     fn styled_line(&self, hitbox: ArrowHitbox, hint: &MessageHint, end: ArrowEnd) -> ArrowLine {
-        let mut line = self.content.styled_line(hitbox, hint);
+        let mut line = self.drawing.styled_line(hitbox, hint);
         line.end = end;
         if self.is_evidence(&hitbox) {
             line.alpha = 1.0;
-        } else if !self.view.evidence.is_empty() && self.content.focus.is_none() {
+        } else if !self.view.pointer.evidence.is_empty() && self.drawing.focus().is_none() {
             line.alpha = MINOR_ALPHA;
         }
 
-        let is_crowded = self.content.arrows.len() > self.painter.per_screen(LABELLED_ARROWS_MAX);
+        let is_crowded = self.drawing.arrows.len() > self.painter.per_screen(LABELLED_ARROWS_MAX);
         if !hitbox.link && line.alpha >= 1.0 && !is_crowded {
             line.wordings = self
-                .content
+                .drawing
                 .message_wordings(hitbox.message, hitbox.copy, hint);
         }
         line
@@ -283,7 +282,7 @@ impl RunRow<'_> {
             return (x, self.lane_y(receiver));
         }
         if reason == DropReason::Partition
-            && let Some(side) = self.content.side_that_stops(id, drawn.lanes)
+            && let Some(side) = self.drawing.side_that_stops(id, drawn.lanes)
         {
             let goes_down = sender < receiver;
             let is_at_lower_edge = side.lanes.contains(&sender) == goes_down;
@@ -299,16 +298,17 @@ impl RunRow<'_> {
 
     /// A message in transit whose end is not known yet.
     fn growing_line(&self, flight: &InFlightFrame) -> Option<ArrowLine> {
-        let sender = self.content.lanes.of_node(flight.from)?;
-        let receiver = self.content.lanes.of_node(flight.to)?;
+        let sender = self.drawing.lanes.of_node(flight.from)?;
+        let receiver = self.drawing.lanes.of_node(flight.to)?;
         let (from, _) = self.end_point(flight.origin, sender, receiver);
 
         // Along the axis, the arrow reaches the current time. Only a held message can be in transit
         // beyond its planned arrival.
         let cursor_us = self
             .view
+            .cursor
             .now_us
-            .or(self.view.seen_us)
+            .or(self.view.cursor.seen_us)
             .unwrap_or(self.frame.at_us.max(self.run.scenario().until_us))
             .max(flight.sent_us);
         let is_held = self.run.scenario().setup.is_holding_at(cursor_us);
@@ -318,8 +318,9 @@ impl RunRow<'_> {
             cursor_us.min(flight.arrive_us.max(flight.sent_us))
         };
         // A slide in motion has a cursor, but hides it.
-        let is_still =
-            self.view.now_us.is_none() && self.view.seen_us.is_some() && !self.view.hides_cursor;
+        let is_still = self.view.cursor.now_us.is_none()
+            && self.view.cursor.seen_us.is_some()
+            && !self.view.cursor.is_hidden;
         let x = self
             .x_of_now()
             .unwrap_or_else(|| self.projection.x_of_time(tip_us as f64))
@@ -381,7 +382,7 @@ impl RunRow<'_> {
     /// Whether an arrow explains something. Retransmissions do not, since there can be any number
     /// of them.
     fn is_evidence(&self, arrow: &ArrowHitbox) -> bool {
-        self.view.evidence.contains(&arrow.message)
+        self.view.pointer.evidence.contains(&arrow.message)
             && self.trace.message(arrow.message).send == arrow.origin
     }
 
@@ -399,7 +400,7 @@ impl RunRow<'_> {
                 );
             }
         }
-        let path = self.view.causal_path(self.trace);
+        let path = self.view.pointer.causal_path(self.trace);
         let points = Vec::from_iter(path.into_iter().filter_map(|id| self.point_of(id)));
         for pair in points.windows(2) {
             self.painter.underlay_path([pair[0], pair[1]]);

@@ -20,7 +20,7 @@ const NAME_SHIFTS: [f32; 5] = [4.0, 16.0, 32.0, 56.0, 88.0];
 
 impl RunRow<'_> {
     pub(super) fn draw_partitions(&mut self) {
-        for side in self.content.sides() {
+        for side in self.drawing.sides() {
             let from = self.projection.x_of(side.start);
             let to = match (side.end, self.x_of_known_end()) {
                 (Some(end), _) => self.projection.x_of(end),

@@ -27,7 +27,8 @@ impl RunRow<'_> {
     pub(super) fn keep_arrows_off_marks(&mut self, lines: &mut [ArrowLine]) {
         // A live run is laid out for each frame, and so only gets what its axis has made room for.
         let is_framed = self.projection.scale.is_some() && !self.view.is_timeline();
-        let is_still = self.view.now_us.is_none() || self.run.scenario().setup.is_always_holding();
+        let is_still =
+            self.view.cursor.now_us.is_none() || self.run.scenario().setup.is_always_holding();
         if (is_framed || is_still) && lines.len() <= ROUTED_ARROWS_MAX {
             self.move_chips_off_arrows(lines);
             self.route_around_marks(lines);
@@ -50,7 +51,7 @@ impl RunRow<'_> {
         let is_crossed =
             |place: &Rect| arrows.any_overlapping(&Footprint::of_rect(*place), |_, ()| true);
 
-        let marks = &self.content.marks;
+        let marks = &self.drawing.marks;
         let mut areas = self.spot_areas();
         let mut chips = Vec::from_iter(0..marks.len());
         chips.retain(|&i| self.spots[i].chip.is_some());

@@ -40,10 +40,13 @@ impl RunRow<'_> {
         }
 
         self.painter.ruler_labels = Vec::from_iter(self.draw_cursor_time());
-        let known_us = self
-            .trace
-            .last_us()
-            .max(self.view.now_us.or(self.view.seen_us).unwrap_or(0));
+        let known_us = self.trace.last_us().max(
+            self.view
+                .cursor
+                .now_us
+                .or(self.view.cursor.seen_us)
+                .unwrap_or(0),
+        );
         let silences = self.draw_silences(known_us);
         if self.view.axis == Axis::Story {
             self.label_expanded_gaps(known_us);
@@ -61,7 +64,7 @@ impl RunRow<'_> {
         let is_spaced = self.view.has_columns() && self.projection.scale.is_some();
         is_spaced
             && !self.painter.is_vertical()
-            && self.content.marks.iter().any(|mark| mark.column.is_some())
+            && self.drawing.marks.iter().any(|mark| mark.column.is_some())
     }
 
     fn visible_units(&self) -> (f64, f64) {
@@ -169,7 +172,7 @@ impl RunRow<'_> {
 
             let length = format_duration(silence.to_us - silence.from_us);
             let middle = f32::midpoint(left, right);
-            let words = self.content.words.label(&format!("{length} pass"));
+            let words = self.drawing.words.label(&format!("{length} pass"));
             if !self.painter.write_in_ruler(middle, words) {
                 self.painter.write_in_ruler(middle, format!("+{length}"));
             }
@@ -219,13 +222,13 @@ impl RunRow<'_> {
     /// The step that belongs in the heading of a mark's column: that of its request, or of the
     /// reply to it.
     pub(super) fn step_in_heading(&self, mark: usize) -> Option<usize> {
-        let mark = self.content.marks.get(mark)?;
-        if mark.column.is_none() || !self.view.excerpt.numbered {
+        let mark = self.drawing.marks.get(mark)?;
+        if mark.column.is_none() || !self.view.selection.excerpt.numbered {
             return None;
         }
 
         let is_request = |id| id == mark.step.start;
-        self.view.excerpt.events.iter().position(|event| {
+        self.view.selection.excerpt.events.iter().position(|event| {
             let record = self.trace.record(event.id);
             let is_reply = record.kind == RecordKind::Reply && is_request(record.cause);
             is_request(event.id) || is_reply
@@ -234,7 +237,7 @@ impl RunRow<'_> {
 
     fn draw_column_headings(&mut self) {
         let starts = self
-            .content
+            .drawing
             .marks
             .iter()
             .enumerate()
@@ -264,7 +267,7 @@ impl RunRow<'_> {
                 Font::MUTED
             };
             let left = x + 4.0 + if step.is_some() { NUMBER_PX } else { 0.0 };
-            let heading = self.content.marks[mark]
+            let heading = self.drawing.marks[mark]
                 .column
                 .as_deref()
                 .unwrap_or_default();
@@ -288,10 +291,10 @@ impl RunRow<'_> {
         if self.view.is_timeline() && (edge..edge + SCROLL_LAG_PX).contains(&x) {
             x = edge;
         }
-        if !self.is_in_row(x) || self.view.hides_cursor {
+        if !self.is_in_row(x) || self.view.cursor.is_hidden {
             return None;
         }
-        Some((x, self.view.now_us?))
+        Some((x, self.view.cursor.now_us?))
     }
 
     /// Writes the cursor's time into the ruler, and returns the place that it takes.

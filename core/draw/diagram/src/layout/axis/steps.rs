@@ -35,7 +35,7 @@ struct PlacedNumber {
     /// Where the step's event is drawn.
     at: Point,
     centre: Point,
-    /// The position of the event's mark among the content's marks, if it has one.
+    /// The position of the event's mark among the drawing's marks, if it has one.
     mark: Option<usize>,
 }
 
@@ -53,12 +53,12 @@ fn is_violation_line(item: &SceneItem) -> bool {
 impl RunRow<'_> {
     /// Keeps words off the lines that steps without a mark will get.
     pub(super) fn reserve_step_lines(&mut self) {
-        for &KeyEvent { id, ref step } in &self.view.excerpt.events {
+        for &KeyEvent { id, ref step, .. } in &self.view.selection.excerpt.events {
             if step.figure
                 && !self.view.is_timeline()
                 && self.partition_corner(id).is_none()
-                && self.content.records.contains(&id)
-                && self.content.mark_of(id).is_none()
+                && self.drawing.records.contains(&id)
+                && self.drawing.mark_of(id).is_none()
                 && self.trace.record(id).kind != RecordKind::Drop
             {
                 let x = self.projection.x_of(id);
@@ -105,7 +105,7 @@ impl RunRow<'_> {
         }
         let has_names = self.steps_name_events();
         let mut numbers = Vec::new();
-        for (step, event) in self.view.excerpt.events.iter().enumerate() {
+        for (step, event) in self.view.selection.excerpt.events.iter().enumerate() {
             let is_violation =
                 self.trace.record(event.id.min(self.trace.len() - 1)).kind == RecordKind::Violation;
             let is_named = has_names && (event.is_automatic() || self.view.footer);
@@ -116,7 +116,7 @@ impl RunRow<'_> {
                 continue;
             }
             if let Some(at) = self.mark_step(event.id)
-                && self.view.excerpt.numbered
+                && self.view.selection.excerpt.numbered
                 && !is_named
                 && !self.view.is_timeline()
                 && let Some(centre) = self.place_number(at)
@@ -125,7 +125,7 @@ impl RunRow<'_> {
                     step,
                     at,
                     centre,
-                    mark: self.content.mark_of(event.id),
+                    mark: self.drawing.mark_of(event.id),
                 });
             }
         }
@@ -141,13 +141,14 @@ impl RunRow<'_> {
             |id| id < self.trace.len() && self.trace.record(id).kind == RecordKind::Violation;
         let mut events = self
             .view
+            .selection
             .excerpt
             .events
             .iter()
             .filter(|event| event.step.figure && !is_violation(event.id));
         self.index.hints.run.features_clocks
-            && self.view.folded
-            && (self.view.labels != ClockLabels::None || self.run.has_event_names())
+            && self.view.selection.folded
+            && (self.view.selection.labels != ClockLabels::None || self.run.has_event_names())
             && events.all(|event| event.drawn_name(self.run, self.index).is_some())
     }
 
@@ -167,7 +168,7 @@ impl RunRow<'_> {
             self.plot.x + self.painter.text_size(text, Font::ERROR).w
                 <= self.painter.placer.bounds.right()
         };
-        let words = &self.content.words;
+        let words = &self.drawing.words;
         [
             format!("rule “{name}” {verdict}"),
             format!("“{name}” {verdict}"),
@@ -180,10 +181,10 @@ impl RunRow<'_> {
 
     fn draw_violations(&mut self) {
         let mut violations = self.run.violations();
-        violations.retain(|violation| self.content.records.contains(&violation.id));
+        violations.retain(|violation| self.drawing.records.contains(&violation.id));
         let mut labels = Vec::new();
         for (n, violation) in violations.iter().enumerate() {
-            let x = if self.view.excerpt.has(violation.id) {
+            let x = if self.view.selection.excerpt.has(violation.id) {
                 self.projection.x_of(violation.id)
             } else if n == 0
                 && let Some((x, _)) = self.mark_step(violation.id)
@@ -201,7 +202,7 @@ impl RunRow<'_> {
             ));
         }
         if self.is_last_row
-            && let Some(rule) = self.view.excerpt.eventual_violation
+            && let Some(rule) = self.view.selection.excerpt.eventual_violation
         {
             let text = self.violation_label(rule, "violated in the end");
             labels.push((self.plot.right(), None, text));
@@ -221,7 +222,12 @@ impl RunRow<'_> {
 
     /// Where the event is drawn that completes a violation, if it lies on the violation's line.
     fn culprit_at(&self, violation: RecordId, x: f32) -> Option<Point> {
-        let earlier_lit = self.view.lit.iter().filter(|&&lit| lit < violation);
+        let earlier_lit = self
+            .view
+            .selection
+            .lit
+            .iter()
+            .filter(|&&lit| lit < violation);
         let spot = self.spot_of(*earlier_lit.max()?)?;
         ((spot.x - x).abs() < 1.0).then_some(spot.at)
     }
@@ -288,7 +294,7 @@ impl RunRow<'_> {
     /// A step without a mark gets a ring if it is a loss, an anchor if it concerns one place, and
     /// otherwise a line across the lanes.
     fn mark_step(&mut self, id: RecordId) -> Option<Point> {
-        if !self.content.records.contains(&id) {
+        if !self.drawing.records.contains(&id) {
             return None;
         }
         if let Some(spot) = self.spot_of(id) {
@@ -311,9 +317,9 @@ impl RunRow<'_> {
         let bottom = self.plot.bottom() - 6.0;
         // A request that is refused, or has to wait, concerns only its process.
         let own_lane = match self.run.action_of(id) {
-            Some(Action::Request(request)) => self.content.lanes.of_node(request.node),
+            Some(Action::Request(request)) => self.drawing.lanes.of_node(request.node),
             // A message within a group also concerns only one lane.
-            _ if kind.ticks() => self.content.lanes.of_node(self.trace.record(id).node),
+            _ if kind.ticks() => self.drawing.lanes.of_node(self.trace.record(id).node),
             _ => None,
         };
         let local = self
@@ -436,21 +442,23 @@ impl RunRow<'_> {
     pub(super) fn draw_number(&mut self, centre: Point, step: usize) {
         let reached = self
             .view
+            .selection
             .excerpt
             .events
             .partition_point(|event| event.id < self.frame.position);
-        let ink = if self.view.now_us.is_some() && step + 1 == reached {
+        let ink = if self.view.cursor.now_us.is_some() && step + 1 == reached {
             ColourRole::Accent
         } else {
             ColourRole::Text
         };
-        self.painter
-            .draw_number(centre, NUMBER_RADIUS, step + 1, ink);
+        if let Some(number) = self.view.selection.excerpt.events[step].number {
+            self.painter.draw_number(centre, NUMBER_RADIUS, number, ink);
+        }
     }
 
     /// Writes a mark's callout beside its step's number, if there is room.
     fn write_callout(&mut self, number: Point, mark: usize) -> bool {
-        let Some(text) = &self.content.marks[mark].callout else {
+        let Some(text) = &self.drawing.marks[mark].callout else {
             return false;
         };
         let style = Font::SMALL.bold().with_halo();

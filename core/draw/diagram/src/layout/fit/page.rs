@@ -1,30 +1,17 @@
-//! Chooses the direction, the detail and the spacing of a figure for a report, and of the rows on
-//! screen.
+//! Chooses the direction and the spacing of a figure for a report, and of the rows on screen.
 //!
-//! A run that is clean in one row stays horizontal. Any other goes down the page, and closes rounds
-//! into bars only until it fits. Rows without a page close none.
+//! A run that the screen shows in one row stays horizontal if the page can hold it. Any other goes
+//! down the page, and takes further pages if it has to.
 
-use super::{FigureRequest, FigureSize, Planner};
+use super::{FigureRequest, FigureSize, Fitter};
 use crate::layout::figure::RunFigure;
-use crate::layout::framing::idle_lanes;
 use crate::layout::preset::FigurePreset;
 use crate::layout::rows::{Paper, Style, VerticalLayout};
 use crate::layout::view::{DiagramView, Mode};
 use crate::scene::geometry::Orientation;
-use crate::select::detail::DetailLevel;
-use crate::select::drawing::Content;
-use crate::select::highlights::RangeFinder;
-use crate::select::overview::StepDetail;
-use lightcone_engine::story::StoryStep;
-use std::collections::BTreeSet;
-use std::ops::RangeInclusive;
 
 /// More marks fill over ten pages, and are drawn along an axis instead.
-const MARKS_MAX: usize = 1_500;
-/// The same before repetitions are folded. What remains of such a load is slow to repair.
-const UNFOLDED_MARKS_MAX: usize = 10_000;
-/// With more steps, one row is hard to read although it has no defect.
-const PLAIN_STEPS_MAX: usize = 8;
+pub(crate) const ROWS_MARKS_MAX: usize = 1_500;
 
 /// From the most generous to the tightest, each with the share of the page that the figure may fill
 /// before its repair.
@@ -54,17 +41,13 @@ const CLOCK_STYLES: [Style; 4] = [
     Style::new(4.0, 0.0),
     Style::new(7.0, 0.0),
 ];
-/// A figure with at most this many steps takes a second page rather than lose the arrows of a step.
-const FEW_STEPS_MAX: usize = 12;
-/// How many pages a figure may fill before its repair, if it needs a second one anyway.
-const SECOND_PAGE_FILL: f32 = 1.5;
 /// A figure with more defects is too crowded, although it fits.
 const PASSABLE_DEFECTS_MAX: usize = 2;
 /// A figure with fewer arrows for each curve looks bent.
 const ARROWS_PER_CURVE: usize = 20;
 /// If defects remain, a figure is tried in at most this many of them.
 const STYLES_TRIED_MAX: usize = 4;
-/// The share of the page that is left for repairs when the detail is chosen.
+/// The share of half a page that is left for repairs.
 const REPAIR_SHARE: f32 = 0.06;
 /// The size of the smallest text in a vertical figure, and the least in any figure.
 const TYPE_PT: f32 = 8.0;
@@ -81,11 +64,8 @@ const GENEROUS_STYLES: [Style; 4] = [
 /// Rows of this height need no scrolling on a laptop.
 const SHORT_ROWS_PX: f32 = 385.0;
 
-/// The position of a step that is reduced to its outline.
-type Closing = usize;
-
 /// A view with the figure that it gives.
-struct Candidate {
+pub(crate) struct Candidate {
     view: DiagramView,
     fits: bool,
     defects: usize,
@@ -105,32 +85,20 @@ impl Candidate {
         self.fits && self.defects == 0
     }
 
-    fn is_readable(&self) -> bool {
-        self.fits && !self.misleads && !self.lacks_clocks()
-    }
-
-    /// Whether it has few steps and straight arrows, like a textbook's figure.
-    fn is_plain(&self) -> bool {
-        self.view.excerpt.events.len() <= PLAIN_STEPS_MAX && self.curves == 0
-    }
-
     fn is_tidy(&self) -> bool {
         self.is_clean() && self.curves * ARROWS_PER_CURVE <= self.arrows
     }
 
-    /// Whether it has so few defects that fewer arrows would not make it better.
-    fn is_passable(&self) -> bool {
+    /// Whether it has so few defects that a change would hardly make it better.
+    pub(crate) fn is_passable(&self) -> bool {
         self.fits && !self.lacks_clocks() && self.defects <= PASSABLE_DEFECTS_MAX
     }
 }
 
-impl Planner<'_> {
+impl Fitter<'_> {
     /// `None` if the run is too long for rows of steps, or its clocks have no room in them.
-    pub(crate) fn fit_page(&self) -> Option<DiagramView> {
-        let Planner { request, view, .. } = self;
-        if self.has_too_many_marks() {
-            return None;
-        }
+    pub(super) fn fit_page(&self) -> Option<DiagramView> {
+        let Fitter { request, view, .. } = self;
         let mut omissions = vec![false];
         let has_sentences = request.has_caption && !view.omitted.sentences;
         if has_sentences && request.height_max_mm < FigureRequest::PAGE_HEIGHT_MM {
@@ -140,21 +108,16 @@ impl Planner<'_> {
         let mut too_tall = None;
         for omits_sentences in omissions {
             let row = self.one_row(omits_sentences);
-            if let Some(row) = row.as_ref().filter(|row| row.is_clean() && row.is_plain()) {
+            if let Some(row) = row.as_ref().filter(|row| row.is_clean()) {
                 return Some(row.view.clone());
             }
             let vertical = self.vertical(omits_sentences)?;
-            // A row that is not plain is hard to follow, which is worse than a missing word.
-            let is_better = |row: &Candidate| {
-                row.fits
-                    && rank(row) < rank(&vertical)
-                    && (row.is_plain() || !vertical.is_readable())
-            };
+            let is_better = |row: &Candidate| row.fits && rank(row) <= rank(&vertical);
             if let Some(row) = row.filter(is_better) {
                 return Some(row.view);
             }
             // Rows along an axis can always make room for a clock.
-            if vertical.lacks_clocks() && request.orientation.is_none() && self.fits_along_axis() {
+            if vertical.lacks_clocks() && request.orientation.is_none() && self.fits() {
                 return None;
             }
             if vertical.fits {
@@ -165,18 +128,14 @@ impl Planner<'_> {
         too_tall
     }
 
-    /// The steps as rows. `None` if the run is too long for them.
-    pub(crate) fn fit_rows(&self) -> Option<DiagramView> {
-        if self.has_too_many_marks() {
-            return None;
-        }
-        Some(self.vertical(false)?.view)
+    /// How clear the rows are. `None` if the run is too long for them.
+    pub(crate) fn judge_rows(&self) -> Option<Candidate> {
+        self.vertical(false)
     }
 
-    fn has_too_many_marks(&self) -> bool {
-        let Planner { run, index, .. } = self;
-        let records = self.records.clone();
-        Content::select(run, index, &self.view, records, UNFOLDED_MARKS_MAX).is_dense
+    /// The steps as rows. `None` if the run is too long for them.
+    pub(crate) fn fit_rows(&self) -> Option<DiagramView> {
+        Some(self.vertical(false)?.view)
     }
 
     fn preset(&self) -> FigurePreset {
@@ -187,7 +146,7 @@ impl Planner<'_> {
     }
 
     /// The height of the page. A figure without a printed size has none.
-    pub(crate) fn height_max_mm(&self) -> f32 {
+    pub(super) fn height_max_mm(&self) -> f32 {
         match self.request.size {
             FigureSize::Preset(FigurePreset::Slide) => SLIDE_HEIGHT_MM,
             FigureSize::Preset(_) => self.request.height_max_mm,
@@ -196,7 +155,7 @@ impl Planner<'_> {
     }
 
     fn figure(&self, view: &DiagramView) -> RunFigure {
-        let Planner { run, index, .. } = self;
+        let Fitter { run, index, .. } = self;
         RunFigure::new(run, index, view, &run.frame(), self.caption.as_ref())
     }
 
@@ -214,19 +173,19 @@ impl Planner<'_> {
         }
     }
 
-    /// `None` if a row is too short, or another direction was asked for.
+    /// `None` if a row is too short, or another direction is wanted.
     fn one_row(&self, omits_sentences: bool) -> Option<Candidate> {
-        if self.request.orientation.is_some() {
+        if self.request.orientation.is_some() || self.view.selection.wants_rows {
             return None;
         }
         let with_type = |type_pt: f32| {
-            let mut planner = self.clone();
-            planner.view.width = self.width_for(type_pt);
-            planner.view.mode = Mode::Paper(Paper {
+            let mut fitter = self.clone();
+            fitter.view.width = self.width_for(type_pt);
+            fitter.view.mode = Mode::Paper(Paper {
                 omits_sentences,
                 ..self.paper()
             });
-            Some(self.judge(planner.fit_one_row()?))
+            Some(self.judge(fitter.fit_one_row()?))
         };
         let usual = with_type(self.preset().type_pt())?;
         if usual.is_clean() || self.preset().type_pt() == TYPE_PT {
@@ -257,214 +216,32 @@ impl Planner<'_> {
             has_rows_of_steps: true,
             ..self.paper()
         });
-        let level = self.chooser.level(&base);
-        let is_authored = base.excerpt.is_authored(self.run);
-        let prefers_summary =
-            level == DetailLevel::Automatic && is_authored && self.chooser.untold(&base).is_empty();
-        if level == DetailLevel::Summary || prefers_summary {
-            let summary = self.finish(self.with_range(base.clone()));
-            // An author's steps speak of the arrows, so these matter more than a word.
-            if level == DetailLevel::Summary || summary.as_ref().is_some_and(Candidate::is_passable)
-            {
-                return summary;
-            }
-            let closed = self.with_least_compression(&base);
-            return [closed, summary].into_iter().flatten().min_by_key(rank);
+        let Fitter { run, index, .. } = self;
+        let records = base.selection.records_in(run.trace());
+        if let Some(last) = records.clone().next_back() {
+            base.from = index.units(base.axis, run.trace(), records.start);
+            base.to = index
+                .units(base.axis, run.trace(), last)
+                .max(base.from + 1.0);
         }
-        self.with_least_compression(&base)
-    }
 
-    fn is_whole_page(&self) -> bool {
-        self.height_max_mm() >= FigureRequest::PAGE_HEIGHT_MM
-    }
-
-    /// The least of these numbers of closings with which the rows take at most `room`.
-    fn fitting_count(
-        &self,
-        base: &DiagramView,
-        closings: &[Closing],
-        counts: RangeInclusive<usize>,
-        room: f32,
-    ) -> Option<usize> {
-        let counts = Vec::from_iter(counts);
-        let is_too_tall = |&count: &usize| {
-            let view = self.with_closings(base, &closings[..count]);
-            self.height(&view).is_none_or(|height| height > room)
-        };
-        match is_too_tall(&counts[0]) {
-            true => counts.get(counts.partition_point(is_too_tall)).copied(),
-            false => Some(counts[0]),
+        let best = self.finish(base.clone())?;
+        let is_whole_page = self.height_max_mm() >= FigureRequest::PAGE_HEIGHT_MM;
+        if !is_whole_page || self.height_max_mm().is_infinite() || !best.fits || best.is_passable()
+        {
+            return Some(best);
         }
-    }
-
-    /// The only closings that a figure of few steps accepts: outlines, of the steps that contain no
-    /// event of an author's. `None` if it has many steps, or these do not fit it on two pages.
-    fn gentle_closings(
-        &self,
-        base: &DiagramView,
-        outlines: &[Closing],
-        room: f32,
-    ) -> Option<Vec<Closing>> {
-        let events = &base.excerpt.events;
-        if !self.is_whole_page() || events.len() > FEW_STEPS_MAX || self.wants_overview() {
-            return None;
-        }
-        let authored = events.iter().filter(|event| !event.is_automatic());
-        // A fault starts a step, but its sentence is also about what it interrupts.
-        let records = authored.flat_map(|event| [event.id.saturating_sub(1), event.id]);
-        let told = Vec::from_iter(records.filter_map(|id| self.chooser.story.step_at(id)));
-        let mut closings = outlines.to_vec();
-        closings.retain(|step| !told.contains(step));
-        let height = self.height(&self.with_closings(base, &closings))?;
-        (height <= 2.0 * room).then_some(closings)
-    }
-
-    /// Gives up as little detail as it takes to fit: first rounds close into bars, and then the
-    /// servers share a lane. If neither is enough, the figure takes further pages.
-    fn with_least_compression(&self, base: &DiagramView) -> Option<Candidate> {
-        let mut closings = self.closings();
-        if self.height_max_mm().is_infinite() {
-            closings.retain(|_| self.wants_overview());
-            return self.finish(self.with_closings(base, &closings));
-        }
-        let outlined = self.with_closings(base, &closings);
-        let room = (1.0 - REPAIR_SHARE) * self.room(&outlined, self.height(&outlined)?);
-        // An author's steps speak of the single servers, and one lane cannot show their sides.
-        let mut may_group =
-            !base.excerpt.is_authored(self.run) && !self.chooser.has_divided_group();
-        if let Some(gentle) = self.gentle_closings(base, &closings, room) {
-            may_group = false;
-            closings = gentle;
-        }
-        let outlines = closings.len();
-        let view = |base: &DiagramView, count: usize| self.with_closings(base, &closings[..count]);
-        let least = if self.wants_overview() { outlines } else { 0 };
-
-        let mut bases = vec![base.clone()];
-        if !base.expanded.is_empty() && may_group {
-            bases.push(DiagramView {
-                expanded: Vec::new(),
-                ..base.clone()
-            });
-        }
-        let mut best: Option<Candidate> = None;
-        for base in &bases {
-            let count = self.fitting_count(base, &closings, least..=outlines, room);
-            let count = count.unwrap_or(outlines);
-            let first = self.finish(view(base, count));
-            best = best.into_iter().chain(first).min_by_key(rank);
-
-            // Fewer arrows leave more room for the words.
-            if count < outlines && !best.as_ref().is_some_and(Candidate::is_tidy) {
-                // A figure that has nothing but bars shows less than one that lacks a word.
-                let is_readable = best
-                    .as_ref()
-                    .is_some_and(|best| best.is_readable() && best.is_passable());
-                let next = self
-                    .finish(view(base, outlines))
-                    .filter(|next| next.arrows > 0 || !is_readable);
-                best = best.into_iter().chain(next).min_by_key(rank);
-            }
-            if best.as_ref().is_some_and(Candidate::is_passable) {
-                break;
-            }
-        }
-        // If it needs several pages anyway, it can keep the featured arrows.
-        let base = bases.last()?;
-        let Some(best) = best.filter(|best| best.fits) else {
-            let count =
-                self.fitting_count(base, &closings, least..=outlines, SECOND_PAGE_FILL * room);
-            return self.finish(view(base, count.unwrap_or(outlines)));
-        };
 
         // Another page is better than a full one that misleads, or lacks several words.
-        if self.is_whole_page() && !best.is_passable() {
-            let outlined = view(base, outlines);
-            let roomy = ROOMY_STYLES
-                .into_iter()
-                .filter_map(|style| self.repaired(with_style(&outlined, style), f32::MAX))
-                .min_by_key(rank);
-            let is_clearer = |roomy: &Candidate| match best.misleads {
-                true => {
-                    !roomy.misleads || (roomy.defects, roomy.curves) < (best.defects, best.curves)
-                }
-                false => roomy.defects == 0,
-            };
-            return roomy.filter(is_clearer).or(Some(best));
-        }
-        Some(best)
-    }
-
-    /// The steps in the order in which they give up detail: repeats first, and first occurrences
-    /// last.
-    fn closings(&self) -> Vec<Closing> {
-        let story = self.chooser.story;
-        let open = self.chooser.open_steps();
-        let mut seen = BTreeSet::new();
-        let mut ranked = Vec::new();
-        for (position, step) in story.steps.iter().enumerate() {
-            let is_new = self.has_new_kind(step, &mut seen);
-            let is_election = step
-                .episodes
-                .iter()
-                .any(|&id| story.log.episode(id).kind.expands_group);
-            if !step.is_folded && !open.contains(&position) && self.records.contains(&step.first) {
-                ranked.push((is_new, is_election, std::cmp::Reverse(position)));
-            }
-        }
-        ranked.sort();
-        ranked.iter().map(|(.., position)| position.0).collect()
-    }
-
-    /// Whether a step decides a kind of episode that no earlier one has.
-    fn has_new_kind(&self, step: &StoryStep, seen: &mut BTreeSet<&'static str>) -> bool {
-        let mut is_new = false;
-        for &id in &step.episodes {
-            let episode = self.chooser.story.log.episode(id);
-            if (step.first..=step.end).contains(&episode.deciding) {
-                is_new |= seen.insert(episode.kind.singular);
-            }
-        }
-        is_new
-    }
-
-    fn with_closings(&self, base: &DiagramView, closings: &[Closing]) -> DiagramView {
-        let closed = BTreeSet::from_iter(closings);
-        let detail = |step: usize| match closed.contains(&step) {
-            true => StepDetail::Outline,
-            false => StepDetail::Arrows,
+        let roomy = ROOMY_STYLES
+            .into_iter()
+            .filter_map(|style| self.repaired(with_style(&base, style), f32::MAX))
+            .min_by_key(rank);
+        let is_clearer = |roomy: &Candidate| match best.misleads {
+            true => !roomy.misleads || (roomy.defects, roomy.curves) < (best.defects, best.curves),
+            false => roomy.defects == 0,
         };
-        self.with_range(self.chooser.with_plan(base, &detail))
-    }
-
-    /// Limits a view to an author's story, and hides its idle lanes.
-    fn with_range(&self, mut view: DiagramView) -> DiagramView {
-        let Planner { run, index, .. } = self;
-        let mut records = self.records.clone();
-        // What a plan does not tell has a row of its own.
-        if self.may_trim() && (!view.is_overview() || self.chooser.untold(&view).is_empty()) {
-            let content = Content::select(run, index, &view, records, usize::MAX);
-            records = RangeFinder::new(&content).story(&view.excerpt.events);
-        }
-        if view.folded {
-            view.left_out = idle_lanes(&Content::select(
-                run,
-                index,
-                &view,
-                records.clone(),
-                MARKS_MAX,
-            ));
-        }
-        if let Some(last) = records.clone().next_back() {
-            view.from = index.units(view.axis, run.trace(), records.start);
-            view.to = index
-                .units(view.axis, run.trace(), last)
-                .max(view.from + 1.0);
-        }
-        if let Mode::Paper(paper) = &mut view.mode {
-            paper.records = records;
-        }
-        view
+        roomy.filter(is_clearer).or(Some(best))
     }
 
     /// `None` if the view has too many marks.
@@ -473,11 +250,11 @@ impl Planner<'_> {
         view: &DiagramView,
         work: impl FnOnce(&VerticalLayout) -> T,
     ) -> Option<T> {
-        let Planner { run, index, .. } = self;
+        let Fitter { run, index, .. } = self;
         let paper = view.paper()?;
-        let content = Content::select(run, index, view, paper.records.clone(), MARKS_MAX);
+        let drawing = view.drawing(run, index, ROWS_MARKS_MAX);
         let has_caption = self.caption.is_some();
-        (!content.is_dense).then(|| work(&VerticalLayout::new(content, paper, has_caption)))
+        (!drawing.is_dense).then(|| work(&VerticalLayout::new(drawing, view, paper, has_caption)))
     }
 
     /// The height of the rows, without repairs.
@@ -564,7 +341,7 @@ impl Planner<'_> {
 }
 
 /// The better of two candidates has the lower rank.
-fn rank(candidate: &Candidate) -> (bool, bool, usize, usize) {
+pub(crate) fn rank(candidate: &Candidate) -> (bool, bool, usize, usize) {
     let Candidate {
         fits,
         defects,

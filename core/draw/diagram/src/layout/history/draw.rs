@@ -334,7 +334,7 @@ impl<'a> Window<'a> {
                 hue,
             })
             .filter(|key| bars.iter().any(|bar| bar.hue() == key.hue));
-        scene.legend = used
+        scene.footer.legend = used
             .map(|key| (LegendSymbol::Band(key), key.meaning))
             .collect();
         let remarks = [
@@ -349,7 +349,7 @@ impl<'a> Window<'a> {
             ),
             (bars.iter().any(|bar| !bar.reached), "Pale: not placed."),
         ];
-        scene.note.remarks = remarks
+        scene.footer.note.remarks = remarks
             .into_iter()
             .filter(|(applies, _)| *applies)
             .map(|(_, text)| text.into())

@@ -52,6 +52,7 @@ impl HistoryFigure {
                     let mut scene = geometry.draw_rows(Sheet { width, ..sheet }, &breaks);
                     if omitted > 0 {
                         scene
+                            .footer
                             .note
                             .remarks
                             .push(format!("Operations not shown: {omitted}."));

@@ -194,7 +194,7 @@ impl LogGeometry {
             has(LogArrow::is_lost).then_some((LegendSymbol::Event(RecordKind::Drop), "Lost")),
             lacks_send.then_some((LegendSymbol::Notification, "Send not logged")),
         ];
-        scene.legend.extend(entries.into_iter().flatten());
+        scene.footer.legend.extend(entries.into_iter().flatten());
     }
 }
 

@@ -1,8 +1,8 @@
 //! The clocks beside a log's events, and the events whose clocks are wrong.
 
 use super::LogGeometry;
-use crate::layout::legend::explain_vectors;
 use crate::layout::painter::clock::Clock;
+use crate::select::drawing::explain_vectors;
 use crate::select::drawing::mark_changes;
 use lightcone_base::format::{capitalised, pluralize};
 use lightcone_execution::{ClockKind, Execution};

@@ -122,7 +122,12 @@ impl LogFigure {
                 height_max,
                 ..sheet
             });
-            figure.scene.note.remarks.extend_from_slice(&self.doubts);
+            figure
+                .scene
+                .footer
+                .note
+                .remarks
+                .extend_from_slice(&self.doubts);
             figure
         })
     }
@@ -328,7 +333,7 @@ impl Planner<'_> {
         // The note says what the figure leaves out.
         let end = rows.last().map_or(self.last, |row| *row.steps.end());
         geometry.describe(execution, &mut scene);
-        let remarks = &mut scene.note.remarks;
+        let remarks = &mut scene.footer.note.remarks;
         remarks.extend(
             geometry.explain_wrong_clocks(execution, geometry.events_in(&(self.first..=end))),
         );
@@ -342,6 +347,7 @@ impl Planner<'_> {
             .any(|row| row.hosts.len() < execution.hosts.len());
         if omits_lanes {
             scene
+                .footer
                 .note
                 .hidden
                 .push("lanes that a row does not use".into());
@@ -351,7 +357,7 @@ impl Planner<'_> {
         let mut arrows = geometry.arrows.iter();
         let skips_a_row = arrows.any(|&(from, to, _)| row_of(to) > row_of(from) + 1);
         if skips_a_row {
-            scene.note.hidden.push(PASSING_ARROWS.into());
+            scene.footer.note.hidden.push(PASSING_ARROWS.into());
         }
 
         let omitted = geometry.events_in(&(end + 1..=self.last)).len();

@@ -1,23 +1,38 @@
 //! The label with an event's name and clock, and the room that it takes.
 
 use crate::scene::font::text_width;
+pub(crate) use crate::select::drawing::Clock;
+use crate::select::drawing::Drawing;
 
 /// The usual font size of clocks.
 pub(crate) const CLOCK_FONT: f32 = 12.0;
 /// The distance between an event's name and its clock.
 const NAME_GAP: f32 = 4.0;
 
-/// An event's name and timestamp.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct Clock {
-    pub(crate) name: String,
-    /// A user's name is as prominent as the timestamp.
-    pub(crate) is_named_by_user: bool,
-    /// The timestamp in pieces, each with whether it is bold.
-    pub(crate) runs: Vec<(String, bool)>,
-    pub(crate) size: f32,
-    /// Whether the protocol's clock differs from the correct one.
-    pub(crate) is_wrong: bool,
+/// Font sizes of clocks that are the lab's subject, in a small and in a large diagram.
+const LARGE_SIZES: [f32; 2] = [14.0, 18.0];
+/// Longer vectors are never large, or never get the largest size.
+const LARGE_ENTRIES_MAX: usize = 5;
+const LARGEST_ENTRIES_MAX: usize = 3;
+
+/// Gives a drawing's clocks their font size, in a diagram that `is_large` or not.
+pub(crate) fn size_clocks(drawing: &mut Drawing, is_large: bool) {
+    let entries = drawing.run.names().len();
+    let is_largest = is_large && entries <= LARGEST_ENTRIES_MAX;
+    let size = if drawing.features_clocks() && entries <= LARGE_ENTRIES_MAX {
+        LARGE_SIZES[usize::from(is_largest)]
+    } else {
+        CLOCK_FONT
+    };
+    for clock in drawing.marks.iter_mut().flat_map(|mark| &mut mark.clock) {
+        clock.size = size;
+        // Such a clock has room for spaces between the entries that it marks.
+        if size == LARGE_SIZES[1] && clock.runs.len() > 1 {
+            for (text, _) in &mut clock.runs {
+                *text = text.replace(',', ", ");
+            }
+        }
+    }
 }
 
 impl Clock {

@@ -5,8 +5,9 @@ use super::steps::TextStyle;
 use super::{Style, TEXT_COLUMN_WIDTH_MIN};
 use crate::layout::painter::Font;
 use crate::layout::screen_rows::LaneHeading;
+use crate::layout::view::DiagramView;
 use crate::scene::Point;
-use crate::select::drawing::{Content, Side};
+use crate::select::drawing::{Drawing, Side};
 use crate::select::lanes::Lane;
 
 /// The lanes' share of the width beside sentences: for up to four lanes, five, and more.
@@ -68,24 +69,28 @@ pub(super) struct Columns {
 }
 
 impl Columns {
-    pub(super) fn new(content: &Content, has_sentences: bool, style: Style) -> Columns {
-        let view = content.view;
-        let has_steps = !view.excerpt.events.is_empty();
+    pub(super) fn new(
+        drawing: &Drawing,
+        view: &DiagramView,
+        has_sentences: bool,
+        style: Style,
+    ) -> Columns {
+        let has_steps = !view.selection.excerpt.events.is_empty();
         let shows_times = has_steps
             && !(style.is_dense && has_sentences)
             && view.width >= TEXT_COLUMN_WIDTH_MIN
-            && !content.run.scenario().setup.is_always_holding();
+            && !drawing.run.scenario().setup.is_always_holding();
         let has_sentences = has_sentences && has_steps;
         let lanes_right = if has_sentences {
-            let for_clocks = if has_clocks(content) {
+            let for_clocks = if has_clocks(drawing) {
                 CLOCK_SHARE
             } else {
                 0.0
             };
-            let share = if view.excerpt.is_authored(content.run) {
+            let share = if view.selection.excerpt.is_authored(drawing.run) {
                 AUTHORED_LANE_SHARE
             } else {
-                LANE_SHARES[content.lanes.count().clamp(4, 6) - 4]
+                LANE_SHARES[drawing.lanes.count().clamp(4, 6) - 4]
             };
             view.width * (share + for_clocks - style.narrowing)
         } else if shows_times {
@@ -109,33 +114,33 @@ impl Columns {
             headings: Vec::new(),
             top: 0.0,
         };
-        columns.space_lanes(content);
-        columns.add_headings(&content.lanes.all);
+        columns.space_lanes(drawing);
+        columns.add_headings(&drawing.lanes.all);
         columns
     }
 
-    fn space_lanes(&mut self, content: &Content) {
-        let lanes = &content.lanes.all;
-        let count = content.lanes.count();
+    fn space_lanes(&mut self, drawing: &Drawing) {
+        let lanes = &drawing.lanes.all;
+        let count = drawing.lanes.count();
         let Some(last) = lanes.len().checked_sub(1) else {
             return;
         };
         // A margin takes at most about what one lane would get.
         let mut margin_max = self.lanes_right / (count as f32 + 1.0);
         // A clock on an outer lane has no other place, so the lanes may move closer for it.
-        let clocks = content.marks.iter().flat_map(|mark| &mark.clock);
+        let clocks = drawing.marks.iter().flat_map(|mark| &mark.clock);
         let widest_clock = clocks.map(|clock| clock.width()).fold(0.0, f32::max);
         let spare = self.lanes_right - CLOCK_PITCH_MIN * (count - 1) as f32;
         margin_max = margin_max.max((widest_clock + CLOCK_GAP).min(spare / 2.0));
-        let left = margin(content, 0, margin_max);
+        let left = margin(drawing, 0, margin_max);
         // Words, unlike clocks and chips, may reach into the column of the steps' numbers.
-        let has_chips = content.marks.iter().any(|mark| mark.chip.is_some());
-        let right_share = if has_clocks(content) || has_chips {
+        let has_chips = drawing.marks.iter().any(|mark| mark.chip.is_some());
+        let right_share = if has_clocks(drawing) || has_chips {
             1.0
         } else {
             0.8
         };
-        let right = margin(content, last, right_share * margin_max);
+        let right = margin(drawing, last, right_share * margin_max);
         let room = self.lanes_right - left - right;
 
         let tracks = lanes.iter().flat_map(|lane| &lane.track);
@@ -235,8 +240,8 @@ impl Columns {
     }
 }
 
-fn has_clocks(content: &Content) -> bool {
-    content.marks.iter().any(|mark| mark.clock.is_some())
+fn has_clocks(drawing: &Drawing) -> bool {
+    drawing.marks.iter().any(|mark| mark.clock.is_some())
 }
 
 /// A heading before it has a row: the lane if the text is its name, the x of the text's middle, and
@@ -255,21 +260,21 @@ fn rows_needed(texts: &[Title<'_>], font: Font) -> usize {
 }
 
 /// The room outside an outer lane, for its name, tags, clocks and chips.
-fn margin(content: &Content, lane: usize, margin_max: f32) -> f32 {
-    let outer = &content.lanes.all[lane];
+fn margin(drawing: &Drawing, lane: usize, margin_max: f32) -> f32 {
+    let outer = &drawing.lanes.all[lane];
     let mut wanted = MARGIN_MIN;
-    for start in content.index.hints.lane_bands(outer, &content.records) {
+    for start in outer.bands(drawing.index, &drawing.records) {
         if let Some(tag) = start.band.as_ref().and_then(|band| band.wordings.first()) {
-            wanted = wanted.max(room_for_tag(&content.words.apply(tag)));
+            wanted = wanted.max(room_for_tag(&drawing.words.apply(tag)));
         }
     }
-    for mark in content.marks.iter().filter(|mark| mark.lane == lane) {
+    for mark in drawing.marks.iter().filter(|mark| mark.lane == lane) {
         let clock = mark.clock.as_ref().map_or(0.0, |clock| clock.width());
         let note = mark.note.as_ref().map_or(0.0, |n| Font::SMALL.width(n));
         let chip = mark
             .chip
             .as_deref()
-            .map_or(0.0, |text| room_for_chip(content, text));
+            .map_or(0.0, |text| room_for_chip(drawing, text));
         wanted = wanted.max(clock.max(note) + CLOCK_GAP).max(chip + 1.0);
     }
     let name = (NAME_FONT.width(&outer.name) / 2.0 + 3.0).min(1.5 * margin_max);

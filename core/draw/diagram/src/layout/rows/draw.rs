@@ -1,20 +1,21 @@
 //! Turns a placement and its labels into shapes.
 
 use super::columns::NUMBER_RADIUS;
-use super::graph::{BAR_HEIGHT, Band, CHIP_HEIGHT, DOT_RADIUS, NodeKind};
+use super::graph::{Band, CHIP_HEIGHT, DOT_RADIUS, NodeKind};
 use super::labels::{BAND_WIDTH, Label, Labels, Subject, TAG_LINE_PX};
 use super::placement::Placement;
 use super::steps::Paragraph;
 use super::{Body, StepLettering, VerticalLayout};
-use crate::layout::legend::DiagramNote;
+use crate::layout::painter::BAR_DOT_RADIUS;
 use crate::layout::painter::{ArrowLine, Font, MarkSpot, Painter};
 use crate::layout::screen_rows::{LaneHeading, StepRow};
+use crate::layout::styling::DrawnSymbols;
 use crate::layout::wording::state_of;
 use crate::scene::geometry::Orientation;
-use crate::scene::marks::{outline_points, rounded_rect};
+use crate::scene::marks::rounded_rect;
 use crate::scene::theme::ColourRole;
 use crate::scene::{LabelHitbox, NameHitbox, Point, Rect, Shape, ShapeOwner};
-use crate::select::drawing::{DrawnSymbols, Mark, MarkBar};
+use crate::select::drawing::MarkBar;
 use lightcone_trace::hints::{BandShape, Hue, Stroke};
 use lightcone_trace::{RecordId, RecordKind};
 use std::collections::BTreeMap;
@@ -22,7 +23,6 @@ use std::collections::BTreeSet;
 
 /// At this distance between lanes, the painter draws marks at their full size.
 const FULL_SIZE_SPACING: f32 = 100.0;
-const BAR_DOT_RADIUS: f32 = 3.0;
 /// From the middle of a line of text to its baseline, as a share of the font's size.
 const BASELINE: f32 = 0.3;
 
@@ -33,7 +33,7 @@ pub(super) fn draw(
     lettering: StepLettering,
 ) -> Body {
     let columns = &layout.columns;
-    let size = (layout.content.view.width, placement.bottom() + 3.0);
+    let size = (layout.view.width, placement.bottom() + 3.0);
     let plot = Rect {
         x: 0.0,
         y: columns.top,
@@ -60,7 +60,7 @@ pub(super) fn draw(
         if lettering == StepLettering::Drawn {
             artist.write_step(step);
         }
-        if layout.content.mark_of(step.event).is_none() {
+        if layout.drawing.mark_of(step.event).is_none() {
             artist.locate_step(step.event, step.number_at);
         }
     }
@@ -68,7 +68,7 @@ pub(super) fn draw(
 
     let mut scene = artist.painter.finish();
     scene.orientation = Orientation::Down;
-    scene.millimetres = layout.content.view.millimetres;
+    scene.millimetres = layout.view.millimetres;
     scene.named = labels.needed;
     scene.clockless = labels.missing_clocks;
     Body {
@@ -81,7 +81,7 @@ pub(super) fn draw(
 
 impl VerticalLayout<'_> {
     fn lane_headings(&self) -> Vec<LaneHeading> {
-        let lanes = &self.content.lanes;
+        let lanes = &self.drawing.lanes;
         let mut headings = Vec::new();
         for (position, lane) in lanes.all.iter().enumerate() {
             if lane.is_continuation {
@@ -108,7 +108,7 @@ impl VerticalLayout<'_> {
     /// Whether a row's step is about a violation. An author may leave out those that follow from
     /// the first.
     pub(super) fn tells_violation(&self, row: usize, violation: RecordId) -> bool {
-        let story = &self.paper.story;
+        let story = &self.story;
         let row = &self.rows[row];
         let step = story.step_at(violation).map(|step| &story.steps[step]);
         let is_cited =
@@ -135,16 +135,16 @@ struct Artist<'a> {
 impl<'a> Artist<'a> {
     fn draw_headings(&mut self) {
         let VerticalLayout {
-            columns, content, ..
+            columns, drawing, ..
         } = self.layout;
         for heading in &columns.headings {
             let shape = heading.font.shape(heading.at, heading.text.clone());
             self.painter.add_unclipped(shape, heading.font.ink, 1.0);
             if let Some(position) = heading.named_lane {
-                let lane = &content.lanes.all[position];
+                let lane = &drawing.lanes.all[position];
                 let middle = (heading.at.0, heading.at.1 - BASELINE * heading.font.size);
                 // The name covers all tracks, since an outer one may be nearer to the next lane.
-                let xs = &columns.xs[content.lanes.tracks_from(position)];
+                let xs = &columns.xs[drawing.lanes.tracks_from(position)];
                 let tracks_width = xs[xs.len() - 1] - xs[0] + 2.0 * BAR_DOT_RADIUS;
                 let width = heading.font.width(&heading.text).max(tracks_width);
                 self.painter.scene.names.push(NameHitbox {
@@ -158,32 +158,27 @@ impl<'a> Artist<'a> {
         for y in [columns.top - 0.5, self.placement.bottom() + 0.5] {
             let rule = Shape::Line {
                 from: (0.0, y),
-                to: (content.view.width, y),
+                to: (self.layout.view.width, y),
                 width: 0.7,
                 dash: None,
             };
             self.painter.add_unclipped(rule, ColourRole::Muted, 1.0);
         }
         let x_of = |node: usize| {
-            content
+            drawing
                 .lanes
                 .of_node(node as _)
                 .map_or(-1_000.0, |lane| columns.xs[lane])
         };
-        self.painter.scene.lanes = (0..content.run.names().len()).map(x_of).collect();
+        self.painter.scene.lanes = (0..drawing.run.names().len()).map(x_of).collect();
     }
 
     fn draw_background(&mut self) {
-        let VerticalLayout {
-            columns,
-            content,
-            graph,
-            ..
-        } = self.layout;
+        let VerticalLayout { columns, graph, .. } = self.layout;
         self.draw_partitions();
         let edges = &self.placement.row_edges;
         for &y in &edges[1..edges.len() - 1] {
-            let ends = [(0.0, y), (content.view.width, y)];
+            let ends = [(0.0, y), (self.layout.view.width, y)];
             self.painter.line(ends, 0.7, None, ColourRole::Lane, 0.3);
         }
         for &x in &columns.xs {
@@ -220,10 +215,10 @@ impl<'a> Artist<'a> {
 
     /// Underlays the arrows and the lanes that lead from one selected event to the other.
     fn draw_causal_path(&mut self) {
-        let VerticalLayout { graph, content, .. } = self.layout;
-        let path = content.view.causal_path(content.trace);
-        let drawn = path.into_iter().filter(|&id| content.mark_of(id).is_some());
-        let nodes = Vec::from_iter(drawn.filter_map(|id| graph.node_near(content, id)));
+        let VerticalLayout { graph, drawing, .. } = self.layout;
+        let path = drawing.pointer.causal_path(drawing.trace);
+        let drawn = path.into_iter().filter(|&id| drawing.mark_of(id).is_some());
+        let nodes = Vec::from_iter(drawn.filter_map(|id| graph.node_near(drawing, id)));
         for &[from, to] in nodes.array_windows() {
             let mut incoming = graph.nodes[to].incoming.iter();
             let points = match incoming.find(|&&link| graph.links[link].tail == from) {
@@ -314,43 +309,43 @@ impl<'a> Artist<'a> {
     }
 
     fn draw_marks(&mut self) {
-        let VerticalLayout { graph, content, .. } = self.layout;
+        let VerticalLayout { graph, drawing, .. } = self.layout;
         let mut clocks = BTreeMap::new();
         for label in &self.labels.placed {
             if let Subject::Clock(node) = label.subject {
                 clocks.insert(node, label.area.bounds());
             }
         }
-        let offending = content.offending_records();
+        let offending = drawing.offending_records();
         for (position, node) in graph.nodes.iter().enumerate() {
             let NodeKind::Mark(mark) = node.kind else {
                 continue;
             };
-            let mark = &content.marks[mark];
+            let mark = &drawing.marks[mark];
             let at = (node.x, self.placement.ys[position]);
             let mut spot = MarkSpot::new(mark.kind, mark.lane, at, ColourRole::ink(mark.hue));
             spot.at.0 += self.placement.offsets[position];
             spot.is_faint = mark.is_faint;
-            spot.alpha = content.alpha_of(mark.id);
+            spot.alpha = drawing.alpha_of(mark.id);
             if mark.bar.is_none() {
                 spot.chip.clone_from(&mark.chip);
             }
             spot.chip_height = CHIP_HEIGHT;
 
             // A pinned record gets a group of its own in an SVG file, even if it shares the mark.
-            for &id in mark.shared.iter().filter(|id| content.is_pinned(**id)) {
+            for &id in mark.shared.iter().filter(|id| drawing.is_pinned(**id)) {
                 self.painter.owner = Some(ShapeOwner::Event(id));
                 self.painter.draw_anchor(at);
             }
             self.painter.owner = Some(ShapeOwner::Event(mark.id));
-            if mark.bar.is_some() {
-                self.draw_bar(mark, at.1);
+            if let Some(bar) = &mark.bar {
+                self.draw_bar(mark.id, bar, at.1);
             } else {
                 self.painter.draw_mark(&spot);
             }
             let represents = |id: RecordId| id == mark.id || mark.shared.contains(&id);
             self.painter
-                .draw_rings(&spot, content.emphasis(&offending, &represents));
+                .draw_rings(&spot, drawing.emphasis(&offending, &represents));
             if let (Some(clock), Some(rect)) = (&mark.clock, clocks.get(&position)) {
                 // The lane would strike through the digits.
                 if self.layout.columns.lanes_under(rect.x, rect.right()) > 0 {
@@ -383,51 +378,13 @@ impl<'a> Artist<'a> {
         }
     }
 
-    /// A closed round, with a dot for the process that led it, and a ring for each other one.
-    fn draw_bar(&mut self, mark: &Mark, y: f32) {
-        let Some(MarkBar {
-            lanes: members,
-            initiator,
-            hue,
-        }) = &mark.bar
-        else {
-            return;
-        };
-        let xs = &self.layout.columns.xs;
-        let left = xs[members[0]];
-        let right = xs[members[members.len() - 1]];
-        let area = Rect::around(
-            (f32::midpoint(left, right), y),
-            right - left + 18.0,
-            BAR_HEIGHT,
-        );
-        self.painter.add(
-            rounded_rect(area, BAR_HEIGHT / 2.0),
-            ColourRole::tint(*hue),
-            1.0,
-        );
-        let points = outline_points(area, BAR_HEIGHT / 2.0);
-        self.painter.add(
-            Shape::Path { points, width: 1.1 },
-            ColourRole::ink(*hue),
-            1.0,
-        );
-        for &lane in members {
-            let at = (xs[lane], y);
-            let r = BAR_DOT_RADIUS;
-            let shape = if Some(lane) == *initiator {
-                Shape::Disc { at, r: r + 0.6 }
-            } else {
-                Shape::Ring {
-                    at,
-                    r,
-                    width: 1.2,
-                    filled: true,
-                }
-            };
-            self.painter.add(shape, ColourRole::ink(*hue), 1.0);
-        }
-        self.painter.scene.ballots.push((area, mark.id));
+    fn draw_bar(&mut self, id: RecordId, bar: &MarkBar, y: f32) {
+        let at = |lane: usize| (self.layout.columns.xs[lane], y);
+        let members = Vec::from_iter(bar.lanes.iter().copied().map(at));
+        let area = self
+            .painter
+            .draw_bar(&members, bar.initiator.map(at), bar.hue);
+        self.painter.scene.ballots.push((area, id));
     }
 
     fn draw_labels(&mut self) {
@@ -500,11 +457,11 @@ impl<'a> Artist<'a> {
     fn step_row(&self, position: usize) -> Option<StepRow> {
         let VerticalLayout {
             columns,
-            content,
+            drawing,
             rows,
             ..
         } = self.layout;
-        if !content.view.excerpt.numbered {
+        if !drawing.selection.excerpt.numbered {
             return None;
         }
         let row = &rows[position];
@@ -522,10 +479,10 @@ impl<'a> Artist<'a> {
         Some(StepRow {
             event,
             first: row.first,
-            number: position + 1,
+            number: row.number,
             top,
             bottom,
-            is_violation: content.index.violations().iter().any(is_violation),
+            is_violation: drawing.index.violations().iter().any(is_violation),
             number_at: (columns.lanes_right + NUMBER_RADIUS + 3.0, first_y),
             time: ((columns.text_left, first_y), row.time.clone()),
             lines: lines.into_iter().enumerate().map(line).collect(),
@@ -550,11 +507,11 @@ impl<'a> Artist<'a> {
     /// Gives the event of a step without a mark a group in an SVG file, among the nodes of its
     /// time.
     fn locate_step(&mut self, event: RecordId, number: Point) {
-        let VerticalLayout { graph, content, .. } = self.layout;
-        let near = graph.node_near(content, event);
+        let VerticalLayout { graph, drawing, .. } = self.layout;
+        let near = graph.node_near(drawing, event);
         let y = near.map_or(self.placement.row_edges[0], |node| self.placement.ys[node]);
         let later = graph.nodes.iter().zip(&self.placement.ys);
-        let at_us = content.trace.record(event).at_us;
+        let at_us = drawing.trace.record(event).at_us;
         let earlier = later.take_while(|(node, _)| node.at_us < at_us);
         let earlier = earlier.filter(|(node, _)| node.has_time());
         let at = (number.0, earlier.fold(y, |y, (_, other)| y.max(*other)));
@@ -588,8 +545,8 @@ impl<'a> Artist<'a> {
         // An author's row also has what precedes its event. That has not led to a fault or to a
         // request.
         let is_action = |id: RecordId| {
-            layout.content.index.changes().contains(&id)
-                || layout.content.trace.record(id).kind == RecordKind::Request
+            layout.drawing.index.changes().contains(&id)
+                || layout.drawing.trace.record(id).kind == RecordKind::Request
         };
         let first_may_move = row.is_authored && row.event.is_some_and(is_action);
 
@@ -598,7 +555,7 @@ impl<'a> Artist<'a> {
         for (position, paragraph) in paragraphs.iter().enumerate() {
             let lowest =
                 bottom - style.height_of(count(&paragraphs[position..])) + style.first_line;
-            let node = layout.graph.node_near(&layout.content, paragraph.record);
+            let node = layout.graph.node_near(&layout.drawing, paragraph.record);
             let wanted = node.map_or(y, |node| self.placement.ys[node]).min(lowest);
             // A smaller step would only look like uneven leading.
             if (position > 0 || first_may_move) && wanted > y + 6.0 {
@@ -614,38 +571,35 @@ impl<'a> Artist<'a> {
 
     /// Sets the legend and the note.
     fn describe(&mut self) {
-        let VerticalLayout { graph, content, .. } = self.layout;
-        let marks = content.marks.iter().filter(|mark| mark.bar.is_none());
+        let VerticalLayout { graph, drawing, .. } = self.layout;
+        let marks = drawing.marks.iter().filter(|mark| mark.bar.is_none());
         let lines = Vec::from_iter(graph.links.iter().map(|link| link.line.clone()));
-        self.painter.scene.legend = content.legend(&DrawnSymbols {
+        self.painter.scene.footer.legend = drawing.legend(&DrawnSymbols {
             kinds: marks.map(|mark| mark.kind).collect(),
             lines: &lines,
             bands: graph.bands.iter().map(|band| &*band.hint).collect(),
         });
 
         let mut remarks = Vec::new();
-        if !content.run.scenario().setup.is_always_holding() {
+        if !drawing.run.scenario().setup.is_always_holding() {
             remarks.push("Not to scale.".into());
         }
-        if content.marks.iter().any(|mark| mark.bar.is_some()) {
-            remarks.push("Bar: a round of messages, led by the filled dot.".into());
-        }
+        remarks.extend(drawing.explain_bars());
         if lines.iter().any(|line| line.hitbox.in_flight) {
             remarks.push("Arrows that end between lanes have not been received.".into());
         }
 
-        remarks.extend(content.explain_group());
+        remarks.extend(drawing.explain_group());
         if !graph.sides.is_empty() {
-            remarks.extend(content.explain_sides());
+            remarks.extend(drawing.explain_sides(true));
         }
-        let cuts = content.index.hints.cuts().iter();
+        let cuts = drawing.index.hints.cuts().iter();
         remarks.extend(cuts.filter_map(|cut| cut.error.clone()));
-        if let Some(rule) = content.view.excerpt.eventual_violation {
-            let name = content.run.scenario().lab.spec().plain_name(rule);
+        if let Some(rule) = drawing.selection.excerpt.eventual_violation {
+            let name = drawing.run.scenario().lab.spec().plain_name(rule);
             remarks.push(format!("The rule “{name}” is violated in the end."));
         }
-        remarks.extend(content.remarks_on_marks(self.labels.missing_clocks));
-        let hidden = content.hidden_things();
-        self.painter.scene.note = DiagramNote { remarks, hidden };
+        remarks.extend(drawing.remarks_on_marks(self.labels.missing_clocks));
+        self.painter.scene.footer.note = drawing.note(remarks);
     }
 }

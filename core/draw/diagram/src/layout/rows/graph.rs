@@ -1,16 +1,18 @@
 //! What a vertical figure draws, in the order of the trace and without heights: nodes, and the
 //! arrows, bands and areas between them.
 
+use super::Style;
 use super::columns::Columns;
 use super::steps::Row;
-use super::{Paper, Style};
 use crate::index::BandStart;
 use crate::index::bands::{merge_idle_bands, merge_similar_bands};
 use crate::layout::painter::footprint::Footprint;
 use crate::layout::painter::{ArrowEnd, ArrowLine, MARK_RADIUS, WAITING_DASH, chip_width};
+use crate::layout::painter::{BAR_OVERHANG, BAR_THICKNESS};
+use crate::layout::view::DiagramView;
 use crate::scene::theme::ColourRole;
 use crate::scene::{ArrowHitbox, Point, Rect};
-use crate::select::drawing::{Content, Mark, Side, Transmission};
+use crate::select::drawing::{Drawing, Mark, Side, Transmission};
 use crate::select::overview::StepDetail;
 use crate::select::pointer::CutLine;
 use lightcone_engine::story::Story;
@@ -21,9 +23,6 @@ use std::ops::Range;
 use std::sync::Arc;
 
 pub(super) const CHIP_HEIGHT: f32 = 17.0;
-pub(super) const BAR_HEIGHT: f32 = 11.0;
-/// How far a bar reaches beyond its outer lanes.
-const BAR_OVERHANG: f32 = 9.0;
 const FOLD_HEIGHT: f32 = 20.0;
 /// The radius of a mark with a ring, and that of the cross of a loss.
 const RINGED_RADIUS: f32 = 10.5;
@@ -38,8 +37,8 @@ const CHIP_DISTANCE: f32 = 9.0;
 const RING_PADDING: f32 = 5.0;
 
 /// The room that a chip needs outside an outer lane, with any ring.
-pub(super) fn room_for_chip(content: &Content, text: &str) -> f32 {
-    let ring = if content.view.lit.is_empty() {
+pub(super) fn room_for_chip(drawing: &Drawing, text: &str) -> f32 {
+    let ring = if drawing.selection.lit.is_empty() {
         0.0
     } else {
         RING_PADDING
@@ -71,7 +70,7 @@ pub(crate) type NodeKey = (RecordId, Slot);
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum NodeKind {
-    /// By its position among the content's marks.
+    /// By its position among the drawing's marks.
     Mark(usize),
     /// The strip of a folded stretch, by its position among the overview's sections.
     Fold(usize),
@@ -163,38 +162,46 @@ pub(super) struct Graph {
 }
 
 impl Graph {
-    pub(super) fn new(content: &Content, columns: &Columns, rows: &[Row], paper: &Paper) -> Graph {
+    pub(super) fn new(
+        drawing: &Drawing,
+        columns: &Columns,
+        rows: &[Row],
+        view: &DiagramView,
+    ) -> Graph {
+        let story = drawing.selection.story();
+        let style = view.paper().map_or(Style::PLAIN, |paper| paper.style);
         let mut builder = GraphBuilder {
-            bufferings: told_bufferings(content, &paper.story),
-            story: &paper.story,
-            style: paper.style,
+            bufferings: told_bufferings(drawing, &story),
+            story: &story,
+            style,
+            is_printed: view.millimetres.is_some(),
             crosses: BTreeSet::new(),
-            content,
+            drawing,
             columns,
             rows,
-            offending: content.offending_records(),
+            offending: drawing.offending_records(),
             graph: Graph::default(),
             by_key: BTreeMap::new(),
         };
-        for position in 0..content.marks.len() {
+        for position in 0..drawing.marks.len() {
             builder.add_mark(position);
         }
         builder.add_folds();
-        for transmission in &content.arrows {
+        for transmission in &drawing.arrows {
             builder.add_transmission(transmission);
         }
         builder.add_unreceived_messages();
-        for lane in 0..content.lanes.all.len() {
+        for lane in 0..drawing.lanes.all.len() {
             builder.add_bands(lane);
             builder.add_cones(lane);
         }
         builder.add_partitions();
-        match &content.view.cut {
+        match &drawing.pointer.cut {
             Some(cut) => builder.add_users_cut(cut),
             None => builder.add_hinted_cuts(),
         }
         let mut graph = builder.graph.sorted();
-        graph.choose_wordings(content, columns);
+        graph.choose_wordings(drawing, columns, style);
         graph
     }
 
@@ -226,9 +233,9 @@ impl Graph {
     }
 
     /// The node that stands for a record: its mark or its cross, or else the last node before it.
-    pub(super) fn node_near(&self, content: &Content, id: RecordId) -> Option<usize> {
-        let key = match content.mark_of(id) {
-            Some(mark) => (content.marks[mark].id, Slot::Mark),
+    pub(super) fn node_near(&self, drawing: &Drawing, id: RecordId) -> Option<usize> {
+        let key = match drawing.mark_of(id) {
+            Some(mark) => (drawing.marks[mark].id, Slot::Mark),
             None => (id, Slot::Loss),
         };
         let after = self.nodes.partition_point(|node| node.key <= key);
@@ -237,12 +244,13 @@ impl Graph {
 }
 
 struct GraphBuilder<'a> {
-    content: &'a Content<'a>,
+    drawing: &'a Drawing<'a>,
     columns: &'a Columns,
     rows: &'a [Row],
     offending: Vec<RecordId>,
     story: &'a Story,
     style: Style,
+    is_printed: bool,
     /// The tails of the lost arrows so far, each with the bits of its cross's position.
     crosses: BTreeSet<(usize, u32)>,
     bufferings: BTreeMap<(RecordId, NodeId), RecordId>,
@@ -265,7 +273,7 @@ impl GraphBuilder<'_> {
             self.graph.nodes.push(Node {
                 key,
                 kind,
-                at_us: self.content.trace.record(key.0).at_us,
+                at_us: self.drawing.trace.record(key.0).at_us,
                 row,
                 x,
                 shape,
@@ -296,12 +304,12 @@ impl GraphBuilder<'_> {
     }
 
     fn add_mark(&mut self, position: usize) {
-        let mark = &self.content.marks[position];
+        let mark = &self.drawing.marks[position];
         let x = self.columns.xs[mark.lane];
         let represents = |id: RecordId| id == mark.id || mark.shared.contains(&id);
-        let mut emphasis = self.content.emphasis(&self.offending, &represents);
+        let mut emphasis = self.drawing.emphasis(&self.offending, &represents);
         // On screen, a click must not move the event under the pointer.
-        emphasis.is_selected &= self.content.view.millimetres.is_some();
+        emphasis.is_selected &= self.is_printed;
         let ring = if emphasis.has_ring() {
             RING_PADDING
         } else {
@@ -310,7 +318,7 @@ impl GraphBuilder<'_> {
         let mut lanes = mark.lane..mark.lane + 1;
         let shape = if let Some(bar) = &mark.bar {
             lanes = bar.lanes[0]..bar.lanes[bar.lanes.len() - 1] + 1;
-            self.across(&lanes, BAR_OVERHANG, BAR_HEIGHT)
+            self.across(&lanes, BAR_OVERHANG, BAR_THICKNESS)
                 .padded(0.0, ring)
         } else if let Some(text) = &mark.chip {
             let chip = Rect::around((x, 0.0), chip_width(text), CHIP_HEIGHT);
@@ -333,7 +341,7 @@ impl GraphBuilder<'_> {
     /// Outside an outer lane no arrow passes, so a chip stands there, beside its event. `None` if any
     /// chip of that event has no room there.
     fn offset_in_margin(&self, mark: &Mark) -> Option<f32> {
-        let marks = &self.content.marks;
+        let marks = &self.drawing.marks;
         let first = marks.partition_point(|other| other.step.start < mark.step.start);
         let event = marks[first..]
             .iter()
@@ -348,7 +356,7 @@ impl GraphBuilder<'_> {
             _ => return None,
         };
         let mut chips = event.flat_map(|mark| &mark.chip);
-        let fits = chips.all(|text| room_for_chip(self.content, text) <= room);
+        let fits = chips.all(|text| room_for_chip(self.drawing, text) <= room);
         fits.then_some(side * (CHIP_DISTANCE + chip_width(mark.chip.as_ref()?) / 2.0))
     }
 
@@ -379,13 +387,13 @@ impl GraphBuilder<'_> {
     }
 
     fn add_folds(&mut self) {
-        let content = self.content;
-        let Some(plan) = content.view.mode.plan() else {
+        let drawing = self.drawing;
+        let Some(plan) = drawing.plan else {
             return;
         };
         for (position, section) in plan.sections.iter().enumerate() {
-            if section.detail == StepDetail::Folded && content.records.contains(&section.first) {
-                let lanes = 0..content.lanes.all.len();
+            if section.detail == StepDetail::Folded && drawing.records.contains(&section.first) {
+                let lanes = 0..drawing.lanes.all.len();
                 let strip = Footprint::of_rect(Rect {
                     x: 0.0,
                     y: 0.0,
@@ -404,12 +412,12 @@ impl GraphBuilder<'_> {
     /// An arrow that left a bar would seem to come from any of its members. So it gets a dot too,
     /// in the slot `beside_bar`.
     fn end_of_arrow(&mut self, id: RecordId, lane: usize, beside_bar: Slot) -> usize {
-        let content = self.content;
-        let key = match content.mark_of(id).map(|mark| &content.marks[mark]) {
+        let drawing = self.drawing;
+        let key = match drawing.mark_of(id).map(|mark| &drawing.marks[mark]) {
             Some(mark) if mark.bar.is_some() => (mark.id, beside_bar),
             Some(mark) => return self.by_key[&(mark.id, Slot::Mark)],
-            None if id < content.records.start => {
-                return self.add_point((content.records.start - 1, Slot::Edge(lane)), lane);
+            None if id < drawing.records.start => {
+                return self.add_point((drawing.records.start - 1, Slot::Edge(lane)), lane);
             }
             None => (id, Slot::Lane(lane)),
         };
@@ -433,7 +441,7 @@ impl GraphBuilder<'_> {
     /// Where an arrow stops that does not reach its receiver.
     fn short_of(&self, sender: usize, receiver: usize) -> f32 {
         let gap = self.columns.side_padding();
-        let tracks = self.content.lanes.tracks_around(receiver);
+        let tracks = self.drawing.lanes.tracks_around(receiver);
         if sender < tracks.start {
             self.columns.xs[tracks.start] - gap
         } else {
@@ -444,7 +452,7 @@ impl GraphBuilder<'_> {
     fn add_transmission(&mut self, drawn: &Transmission) {
         let arrow = drawn.arrow;
         let [sender, receiver] = drawn.lanes;
-        let records = &self.content.records;
+        let records = &self.drawing.records;
         if drawn.start >= records.end || arrow.end < records.start {
             return;
         }
@@ -456,25 +464,25 @@ impl GraphBuilder<'_> {
             link: arrow.link,
             ..ArrowHitbox::default()
         };
-        let mut line = self.content.styled_line(hitbox, &drawn.hint);
-        line.wordings = self.content.wordings_of(drawn);
+        let mut line = self.drawing.styled_line(hitbox, &drawn.hint);
+        line.wordings = self.drawing.wordings_of(drawn);
         // Along an axis, the box at one of its ends would say what the arrow carries.
         if line.wordings.is_empty()
             && !arrow.link
             && drawn.lanes.iter().any(|&lane| self.has_boxes(lane))
         {
-            line.wordings = self.content.label_without_box(drawn);
+            line.wordings = self.drawing.label_without_box(drawn);
         }
         if arrow.end >= records.end {
             return self.add_unreceived(tail, drawn.lanes, line);
         }
         line.hitbox.end = Some(arrow.end);
-        let end = self.content.trace.record(arrow.end);
+        let end = self.drawing.trace.record(arrow.end);
         if end.kind == RecordKind::Drop {
             return self.add_loss(drawn, tail, line);
         }
 
-        line.alpha = line.alpha.min(self.content.alpha_of(arrow.end));
+        line.alpha = line.alpha.min(self.drawing.alpha_of(arrow.end));
         let buffering = self.bufferings.get(&(arrow.origin, end.node)).copied();
         let early_arrival = match (buffering, drawn.arrival) {
             (Some(id), _) if (drawn.start..arrow.end).contains(&id) => {
@@ -486,7 +494,7 @@ impl GraphBuilder<'_> {
         // The arrow ends where the message arrives, and a dotted line leads on to its receive.
         if let Some((id, slot, label)) = early_arrival {
             let head = self.add_dot((id, slot), receiver);
-            let wait = line.clone().into_wait(self.content.words.label(label));
+            let wait = line.clone().into_wait(self.drawing.words.label(label));
             line.hitbox.end = Some(id);
             line.end = ArrowEnd::Head(DOT_RADIUS + 0.8);
             self.add_link(Link { tail, head, line });
@@ -504,10 +512,10 @@ impl GraphBuilder<'_> {
         let mut key = (loss, Slot::Loss);
         let mut lanes = 0..0;
         let mut x = self.short_of(sender, receiver);
-        match drop_reason(self.content.trace.record(loss)) {
+        match drop_reason(self.drawing.trace.record(loss)) {
             DropReason::Crashed => (x, lanes) = (self.columns.xs[receiver], receiver..receiver + 1),
             DropReason::Partition
-                if let Some(side) = self.content.side_that_stops(loss, drawn.lanes) =>
+                if let Some(side) = self.drawing.side_that_stops(loss, drawn.lanes) =>
             {
                 let starts_inside = side.lanes.contains(&sender);
                 x = self.columns.edges_of(&side)[usize::from(starts_inside == (sender < receiver))];
@@ -535,19 +543,18 @@ impl GraphBuilder<'_> {
 
     fn is_cited(&self, id: RecordId) -> bool {
         let step = self.story.step_at(id).map(|step| &self.story.steps[step]);
-        step.is_some_and(|step| step.cites(id)) || self.content.is_pinned(id)
+        step.is_some_and(|step| step.cites(id)) || self.drawing.is_pinned(id)
     }
 
     fn has_boxes(&self, lane: usize) -> bool {
-        let Content {
+        let Drawing {
             index,
             lanes,
             records,
             ..
-        } = self.content;
-        let mut bands = index
-            .hints
-            .lane_bands(&lanes.all[lane], records)
+        } = self.drawing;
+        let mut bands = lanes.all[lane]
+            .bands(index, records)
             .iter()
             .flat_map(|start| &start.band);
         bands
@@ -556,7 +563,7 @@ impl GraphBuilder<'_> {
     }
 
     fn add_unreceived_messages(&mut self) {
-        for message in self.content.unreceived_messages() {
+        for message in self.drawing.unreceived_messages() {
             let tail = self.tail_of_arrow(message.send, message.lanes[0]);
             let hitbox = ArrowHitbox {
                 message: message.id,
@@ -564,8 +571,8 @@ impl GraphBuilder<'_> {
                 origin: message.send,
                 ..ArrowHitbox::default()
             };
-            let mut line = self.content.styled_line(hitbox, message.hint);
-            line.wordings = self.content.message_wordings(message.id, 1, message.hint);
+            let mut line = self.drawing.styled_line(hitbox, message.hint);
+            line.wordings = self.drawing.message_wordings(message.id, 1, message.hint);
             self.add_unreceived(tail, message.lanes, line);
         }
     }
@@ -596,12 +603,12 @@ impl GraphBuilder<'_> {
     }
 
     fn add_bands(&mut self, lane: usize) {
-        let content = self.content;
-        let row = &content.lanes.all[lane];
+        let drawing = self.drawing;
+        let row = &drawing.lanes.all[lane];
         if row.is_thin {
             return;
         }
-        let starts = content.index.hints.lane_bands(row, &content.records);
+        let starts = row.bands(drawing.index, &drawing.records);
         let starts = if self.style.is_dense {
             merge_similar_bands(starts, |band| band.shape != BandShape::Solid)
         } else {
@@ -633,7 +640,7 @@ impl GraphBuilder<'_> {
                 self.graph.bands.push(Band {
                     lane,
                     span: [*from, to],
-                    hint: content.words.band(hint),
+                    hint: drawing.words.band(hint),
                     tag: String::new(),
                 });
             }
@@ -644,7 +651,7 @@ impl GraphBuilder<'_> {
     /// unless it only began `after` that.
     fn first_chip_up_to(&self, node: usize, after: Option<usize>) -> usize {
         // The marks are the first nodes, in their order.
-        let marks = &self.content.marks;
+        let marks = &self.drawing.marks;
         let is_earlier_chip = |&earlier: &usize| {
             marks[earlier].chip.is_some()
                 && marks[earlier].step == marks[node].step
@@ -658,7 +665,7 @@ impl GraphBuilder<'_> {
     }
 
     fn add_cones(&mut self, lane: usize) {
-        for cone in self.content.cones(lane) {
+        for cone in self.drawing.cones(lane) {
             self.graph.bands.push(Band {
                 lane,
                 span: cone.span.map(|id| Some(self.by_key[&(id?, Slot::Mark)])),
@@ -671,7 +678,7 @@ impl GraphBuilder<'_> {
     /// Whether a state ends at the time at which it began. It counts even then if it lasts from one
     /// handler to the next, and a cache line's state if it lasts from one mark to the next.
     fn is_instant(&self, start: &BandStart, next: &BandStart, lane: usize) -> bool {
-        let [from_us, to_us] = [start, next].map(|at| self.content.time_of(at.record));
+        let [from_us, to_us] = [start, next].map(|at| self.drawing.time_of(at.record));
         if from_us != to_us {
             return false;
         }
@@ -682,19 +689,19 @@ impl GraphBuilder<'_> {
         if start.band.as_deref().is_some_and(is_letter) {
             Some(first) == second
         } else {
-            self.content.marks[first].step.contains(&next.record)
+            self.drawing.marks[first].step.contains(&next.record)
         }
     }
 
     /// The mark whose handler has changed a lane's band at a record. It may be another process's, as
     /// when an expiry makes a client's lock stale.
     fn mark_causing(&self, id: RecordId, lane: usize) -> Option<usize> {
-        let marks = &self.content.marks;
+        let marks = &self.drawing.marks;
         let first = marks.partition_point(|mark| mark.step.end <= id);
         let handler = marks[first..]
             .iter()
             .take_while(|mark| mark.step.start <= id);
-        let tracks = self.content.lanes.tracks_around(lane);
+        let tracks = self.drawing.lanes.tracks_around(lane);
         let mut found = None;
         for (position, mark) in (first..).zip(handler) {
             let is_cause = match &mark.bar {
@@ -710,30 +717,30 @@ impl GraphBuilder<'_> {
 
     /// `None` for the state with which the figure begins.
     fn start_of_band(&mut self, id: RecordId, lane: usize) -> Option<usize> {
-        let content = self.content;
+        let drawing = self.drawing;
         // All changes within a fold happen at its strip, even those at a mark that is drawn after it.
         // Otherwise a later state would seem to come first.
-        let fold = content.view.mode.plan().and_then(|plan| plan.fold_at(id));
+        let fold = drawing.plan.and_then(|plan| plan.fold_at(id));
         let strip = fold.and_then(|fold| self.by_key.get(&(fold.first, Slot::Network)));
         if let Some(&strip) = strip {
             return Some(strip);
         }
         if let Some(mark) = self.mark_causing(id, lane) {
-            return Some(self.by_key[&(content.marks[mark].id, Slot::Mark)]);
+            return Some(self.by_key[&(drawing.marks[mark].id, Slot::Mark)]);
         }
-        let first_mark = content.marks.first().map_or(RecordId::MAX, |mark| mark.id);
+        let first_mark = drawing.marks.first().map_or(RecordId::MAX, |mark| mark.id);
         let first_step = self.rows[0].event.unwrap_or(RecordId::MAX);
-        if id < content.records.start || id < first_mark.min(first_step) {
+        if id < drawing.records.start || id < first_mark.min(first_step) {
             return None;
         }
         Some(self.add_point((id, Slot::Lane(lane)), lane))
     }
 
     fn add_partitions(&mut self) {
-        let content = self.content;
-        for side in content.sides() {
+        let drawing = self.drawing;
+        for side in drawing.sides() {
             let span = [Some(side.start), side.end].map(|id| {
-                let id = id.filter(|id| content.records.contains(id))?;
+                let id = id.filter(|id| drawing.records.contains(id))?;
                 Some(self.add_node((id, Slot::Network), NodeKind::Boundary, 0.0, 0..0, None))
             });
             self.graph.sides.push((side, span));
@@ -741,24 +748,24 @@ impl GraphBuilder<'_> {
     }
 
     fn add_users_cut(&mut self, cut: &CutLine) {
-        let content = self.content;
-        let Some(last) = content.records.clone().next_back() else {
+        let drawing = self.drawing;
+        let Some(last) = drawing.records.clone().next_back() else {
             return;
         };
         let mut crossings = Vec::new();
-        for (position, lane) in content.lanes.all.iter().enumerate() {
+        for (position, lane) in drawing.lanes.all.iter().enumerate() {
             let handle = cut.handles.get(usize::from(lane.node));
             crossings.push(handle.map(|&(_, outside)| {
                 let key = if outside > last {
                     (last, Slot::Lane(position))
                 } else {
-                    (outside.max(content.records.start), Slot::Cut(position))
+                    (outside.max(drawing.records.start), Slot::Cut(position))
                 };
                 self.add_point(key, position)
             }));
         }
         self.graph.cuts.push(Cut {
-            label: content.words.label("Cut"),
+            label: drawing.words.label("Cut"),
             ink: if cut.backwards.is_empty() {
                 ColourRole::Accent
             } else {
@@ -769,8 +776,8 @@ impl GraphBuilder<'_> {
     }
 
     fn add_hinted_cuts(&mut self) {
-        let content = self.content;
-        for cut in content
+        let drawing = self.drawing;
+        for cut in drawing
             .index
             .hints
             .cuts()
@@ -778,18 +785,18 @@ impl GraphBuilder<'_> {
             .filter(|cut| cut.error.is_none())
         {
             let mut crossings = Vec::new();
-            for (position, lane) in content.lanes.all.iter().enumerate() {
+            for (position, lane) in drawing.lanes.all.iter().enumerate() {
                 let outside = cut.first_outside.get(&lane.node).copied();
-                let outside = outside.filter(|id| content.records.contains(id));
+                let outside = outside.filter(|id| drawing.records.contains(id));
                 crossings.push(outside.map(|id| {
-                    let id = content
+                    let id = drawing
                         .mark_of(id)
-                        .map_or(id, |mark| content.marks[mark].id);
+                        .map_or(id, |mark| drawing.marks[mark].id);
                     self.add_point((id, Slot::Cut(position)), position)
                 }));
             }
             self.graph.cuts.push(Cut {
-                label: content.words.label(&cut.label),
+                label: drawing.words.label(&cut.label),
                 ink: ColourRole::Text,
                 crossings,
             });
@@ -798,11 +805,11 @@ impl GraphBuilder<'_> {
 }
 
 /// The records at which a step says that a link layer buffers a message, by its send and receiver.
-fn told_bufferings(content: &Content, story: &Story) -> BTreeMap<(RecordId, NodeId), RecordId> {
+fn told_bufferings(drawing: &Drawing, story: &Story) -> BTreeMap<(RecordId, NodeId), RecordId> {
     let mut found = BTreeMap::new();
     for clause in story.steps.iter().flat_map(|step| &step.clauses) {
-        let record = content.trace.record(clause.record);
-        if record.kind == RecordKind::Link && content.view.is_overview() {
+        let record = drawing.trace.record(clause.record);
+        if record.kind == RecordKind::Link && drawing.plan.is_some() {
             found.insert((record.cause, record.node), clause.record);
         }
     }

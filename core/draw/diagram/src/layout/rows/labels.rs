@@ -292,16 +292,16 @@ impl Labeller<'_> {
     /// Joins the event that completes each violation to the number of the step that tells it.
     fn add_leaders(&mut self) {
         let VerticalLayout {
-            content,
+            drawing,
             graph,
             columns,
             rows,
             ..
         } = self.layout;
-        for violation in content.run.violations() {
+        for violation in drawing.run.violations() {
             let row = rows.partition_point(|row| row.first <= violation.id) - 1;
             let node = match violation.events.last() {
-                Some(&id) if content.mark_of(id).is_some() => graph.node_near(content, id),
+                Some(&id) if drawing.mark_of(id).is_some() => graph.node_near(drawing, id),
                 _ => None,
             };
             let Some(node) = node else { continue };
@@ -482,12 +482,12 @@ impl Labeller<'_> {
     }
 
     fn place_clocks(&mut self) {
-        let VerticalLayout { graph, content, .. } = self.layout;
+        let VerticalLayout { graph, drawing, .. } = self.layout;
         for (position, node) in graph.nodes.iter().enumerate() {
             let NodeKind::Mark(mark) = node.kind else {
                 continue;
             };
-            let Some(clock) = &content.marks[mark].clock else {
+            let Some(clock) = &drawing.marks[mark].clock else {
                 continue;
             };
             let forms = [Form {
@@ -550,7 +550,7 @@ impl Labeller<'_> {
         let VerticalLayout {
             graph,
             columns,
-            content,
+            drawing,
             ..
         } = self.layout;
         let band = &graph.bands[position];
@@ -578,7 +578,7 @@ impl Labeller<'_> {
 
         // Beside an inner track, a tag could be read as its neighbour's. So only the outermost
         // tracks of a lane may have a tag at their side.
-        let tracks = content.lanes.tracks_around(band.lane);
+        let tracks = drawing.lanes.tracks_around(band.lane);
         let starts_at_node = band.span[0].is_some();
         // A side is 0 on the band, 1 to its right, and -1 to its left.
         let sides = [
@@ -653,7 +653,7 @@ impl Labeller<'_> {
                 let is_multicast = old_tail.x == new_tail.x && old_tail.at_us == new_tail.at_us;
                 // Requests that race each have their own label.
                 let is_reply = old_tail.x != new_tail.x
-                    && trigger_of(self.layout.content.trace, new.line.hitbox.origin).is_some()
+                    && trigger_of(self.layout.drawing.trace, new.line.hitbox.origin).is_some()
                     && old_tail.row == new_tail.row
                     && graph.nodes[old.head].x == graph.nodes[new.head].x
                     && (new.tail < old.head || new.line.stroke == Stroke::Faint);
@@ -794,16 +794,16 @@ impl Labeller<'_> {
     fn place_names_of_folds(&mut self) {
         let VerticalLayout {
             graph,
-            content,
+            drawing,
             columns,
             ..
         } = self.layout;
         for (position, node) in graph.nodes.iter().enumerate() {
             let y = self.placement.ys[position];
             if let (NodeKind::Fold(section), Some(plan), Some(strip)) =
-                (node.kind, content.view.mode.plan(), node.footprint(0.0, y))
+                (node.kind, drawing.plan, node.footprint(0.0, y))
             {
-                let name = content.words.label(&plan.sections[section].heading);
+                let name = drawing.words.label(&plan.sections[section].heading);
                 let xs = ARROW_SHARES.map(|share| (share * columns.lanes_right, y));
                 self.place_near(
                     &xs,
@@ -818,12 +818,12 @@ impl Labeller<'_> {
 
     /// Writes the names of bars, and what the lab says about single events.
     fn place_notes(&mut self) {
-        let VerticalLayout { graph, content, .. } = self.layout;
+        let VerticalLayout { graph, drawing, .. } = self.layout;
         for (position, node) in graph.nodes.iter().enumerate() {
             let NodeKind::Mark(mark) = node.kind else {
                 continue;
             };
-            let mark = &content.marks[mark];
+            let mark = &drawing.marks[mark];
             if let Some(bar) = &mark.bar {
                 self.place_name_of_bar(position, &graph.bar_names[&mark.id], bar.hue);
                 continue;
@@ -831,7 +831,7 @@ impl Labeller<'_> {
 
             // Where a sentence stands beside the mark, only one without an arrow needs a callout.
             let is_lone = matches!(mark.kind, RecordKind::Local | RecordKind::Timeout)
-                && content.trace.record(mark.id).code == 0;
+                && drawing.trace.record(mark.id).code == 0;
             let has_hidden_cause = self.is_groups_own_doing(mark);
             let needs_callout = is_lone || has_hidden_cause || !self.layout.has_sentences();
             let callout_cost = if has_hidden_cause {
@@ -848,7 +848,7 @@ impl Labeller<'_> {
             let heading = mark
                 .column
                 .as_ref()
-                .filter(|_| content.view.excerpt.is_authored(content.run));
+                .filter(|_| drawing.selection.excerpt.is_authored(drawing.run));
             let texts = [
                 (
                     mark.note.as_ref().or(heading),
@@ -870,16 +870,16 @@ impl Labeller<'_> {
     /// Whether a mark's callout tells what a group does unasked, such as an expiry. The group's lane
     /// hides the timeout that caused it.
     fn is_groups_own_doing(&self, mark: &Mark) -> bool {
-        let VerticalLayout { content, paper, .. } = self.layout;
-        let log = &paper.story.log;
+        let VerticalLayout { drawing, story, .. } = self.layout;
+        let log = &story.log;
         let is_unasked = |id| {
-            let hints = content.index.hints.record(id);
+            let hints = drawing.index.hints.record(id);
             hints.is_some_and(|hints| hints.callout.is_some())
                 && log
                     .owner(id)
                     .is_some_and(|id| log.episode(id).request.is_none())
         };
-        content.lanes.all[mark.lane].is_group && mark.step.clone().any(is_unasked)
+        drawing.lanes.all[mark.lane].is_group && mark.step.clone().any(is_unasked)
     }
 
     fn place_name_of_bar(&mut self, node: usize, name: &str, hue: Hue) {
@@ -891,7 +891,7 @@ impl Labeller<'_> {
             return;
         };
         let font = Font::SMALL.in_hue(hue).with_halo();
-        let forms = forms_of(&self.layout.content.words.label(name), font);
+        let forms = forms_of(&self.layout.drawing.words.label(name), font);
         let mut places = Vec::new();
         for (form_index, form) in forms.iter().enumerate() {
             // Prefer the ends of the bar, and then the places above and below it.

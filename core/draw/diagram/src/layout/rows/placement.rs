@@ -211,10 +211,10 @@ impl<'a> Placer<'a> {
 
     /// The best free offset of each node. The chips of one event stay in line if they can.
     fn choose_offsets(&self) -> Vec<f32> {
-        let VerticalLayout { graph, content, .. } = self.layout;
+        let VerticalLayout { graph, drawing, .. } = self.layout;
         let stack_of = |node: &Node| match node.kind {
             NodeKind::Mark(mark) if node.offsets.len() > 1 => {
-                Some((content.marks[mark].step.start, node.offsets.len()))
+                Some((drawing.marks[mark].step.start, node.offsets.len()))
             }
             _ => None,
         };
@@ -244,7 +244,7 @@ impl<'a> Placer<'a> {
         if is_across && self.now_us.is_some() {
             self.floor = self.latest + 2.0 * MARK_GAP + node.half().1;
         } else if self.now_us != Some(node.at_us) {
-            let silence_us = SILENCE_DELAYS * self.layout.content.index.story_unit();
+            let silence_us = SILENCE_DELAYS * self.layout.drawing.index.story_unit();
             let is_late = |now_us: u64| node.at_us.saturating_sub(now_us) as f64 > silence_us;
             let gap = if self.now_us.is_some_and(is_late) {
                 SILENCE_GAP * spacing.min(1.0)
@@ -276,10 +276,10 @@ impl<'a> Placer<'a> {
             self.floor = y + node.half().1 + 2.0 * MARK_GAP;
         }
         if let NodeKind::Mark(mark) = node.kind {
-            let content = &self.layout.content;
-            self.process_ys[content.lanes.tracks_around(content.marks[mark].lane)].fill(y);
+            let drawing = &self.layout.drawing;
+            self.process_ys[drawing.lanes.tracks_around(drawing.marks[mark].lane)].fill(y);
             // Others may react to a fault in the same instant, without a message.
-            if changes_status(content.marks[mark].kind) {
+            if changes_status(drawing.marks[mark].kind) {
                 self.floor = y;
             }
         }
@@ -292,7 +292,7 @@ impl<'a> Placer<'a> {
     }
 
     fn highest_place(&self, position: usize, spacing: f32) -> f32 {
-        let VerticalLayout { graph, content, .. } = self.layout;
+        let VerticalLayout { graph, drawing, .. } = self.layout;
         let node = &graph.nodes[position];
         if node.is_in_margin()
             && let Some(host) = self.host_of(position)
@@ -301,7 +301,7 @@ impl<'a> Placer<'a> {
             return self.placement.ys[host];
         }
         let gap = match node.kind {
-            NodeKind::Mark(mark) if content.marks[mark].is_attached => {
+            NodeKind::Mark(mark) if drawing.marks[mark].is_attached => {
                 let host = position.saturating_sub(1);
                 if graph.nodes[host].outgoing.is_empty() {
                     CHIP_GAP
@@ -309,14 +309,14 @@ impl<'a> Placer<'a> {
                     CHIP_GAP_AFTER_SEND
                 }
             }
-            NodeKind::Mark(mark) if content.marks[mark].clock.is_some() => {
+            NodeKind::Mark(mark) if drawing.marks[mark].clock.is_some() => {
                 (MARK_GAP + 1.0) * spacing
             }
             _ => MARK_GAP * spacing,
         };
         let mut y = self.floor;
         if let NodeKind::Mark(mark) = node.kind {
-            y = y.max(self.process_ys[content.marks[mark].lane] + TRACK_GAP);
+            y = y.max(self.process_ys[drawing.marks[mark].lane] + TRACK_GAP);
         }
         for lane in node.lanes.clone() {
             let free = (self.mark_edges[lane] + gap).max(self.tag_edges[lane] + 1.5);
@@ -336,9 +336,9 @@ impl<'a> Placer<'a> {
 
     /// The mark that an attached chip follows.
     fn host_of(&self, position: usize) -> Option<usize> {
-        let VerticalLayout { graph, content, .. } = self.layout;
+        let VerticalLayout { graph, drawing, .. } = self.layout;
         let is_attached = |node: usize| match graph.nodes[node].kind {
-            NodeKind::Mark(mark) => content.marks[mark].is_attached,
+            NodeKind::Mark(mark) => drawing.marks[mark].is_attached,
             _ => false,
         };
         let mut earlier = std::iter::successors(Some(position), |&node| self.last_on_lane(node));
@@ -371,7 +371,7 @@ impl<'a> Placer<'a> {
     }
 
     fn soon_us(&self) -> u64 {
-        (self.layout.content.index.story_unit() / 4.0) as u64
+        (self.layout.drawing.index.story_unit() / 4.0) as u64
     }
 
     /// Takes the cheapest combination of a shift and of curves for the arrows that end here.
@@ -488,14 +488,14 @@ impl<'a> Placer<'a> {
     fn solid_parts(&self, position: usize, offset: f32, y: f32) -> Vec<Footprint> {
         let VerticalLayout {
             graph,
-            content,
+            drawing,
             columns,
             ..
         } = self.layout;
         let node = &graph.nodes[position];
         match node.kind {
             NodeKind::Fold(_) => Vec::new(),
-            NodeKind::Mark(mark) if let Some(bar) = &content.marks[mark].bar => {
+            NodeKind::Mark(mark) if let Some(bar) = &drawing.marks[mark].bar => {
                 let dot = |&lane: &usize| Footprint::disc((columns.xs[lane], y), node.half().1);
                 bar.lanes.iter().map(dot).collect()
             }

@@ -132,7 +132,7 @@ impl VerticalLayout<'_> {
     fn may_push(&self, node: usize, push: f32, pushes: &Pushes) -> bool {
         let node = &self.graph.nodes[node];
         let is_attached =
-            matches!(node.kind, NodeKind::Mark(mark) if self.content.marks[mark].is_attached);
+            matches!(node.kind, NodeKind::Mark(mark) if self.drawing.marks[mark].is_attached);
         !is_attached || pushes.get(&node.key).unwrap_or(&0.0) + push <= CHIP_PUSH_MAX
     }
 

@@ -2,7 +2,7 @@
 
 use super::columns::Columns;
 use crate::layout::painter::{Font, phrases};
-use crate::select::drawing::Content;
+use crate::select::drawing::Drawing;
 use crate::select::steps::KeyEvent;
 use lightcone_base::format::with_thousands;
 use lightcone_base::json::millis_text;
@@ -71,6 +71,7 @@ pub(super) struct Row {
     pub(super) first: RecordId,
     /// The step's event. `None` in a figure without steps.
     pub(super) event: Option<RecordId>,
+    pub(super) number: usize,
     pub(super) is_authored: bool,
     pub(super) time: String,
     /// Where the first line starts, after the time.
@@ -90,21 +91,22 @@ impl Row {
 
 /// Divides a view into one row for each step, or a single row if it has no steps. The first row
 /// begins with the view's first record.
-pub(super) fn divide(content: &Content, story: &Story, columns: &Columns) -> Vec<Row> {
+pub(super) fn divide(drawing: &Drawing, story: &Story, columns: &Columns) -> Vec<Row> {
     let mut rows: Vec<Row> = Vec::new();
-    for event in &content.view.excerpt.events {
+    for event in &drawing.selection.excerpt.events {
         let first = match rows.last().and_then(|row| row.event) {
-            Some(previous) => after_simultaneous_requests(content.trace, event.id, previous)
-                .unwrap_or_else(|| first_record(content, story, event, previous)),
+            Some(previous) => after_simultaneous_requests(drawing.trace, event.id, previous)
+                .unwrap_or_else(|| first_record(drawing, story, event, previous)),
             None => 0,
         };
         let first = rows.last().map_or(first, |row| first.max(row.first));
-        rows.push(step_row(content, story, columns, event, first));
+        rows.push(step_row(drawing, story, columns, event, first));
     }
     if rows.is_empty() {
         rows.push(Row {
             first: 0,
             event: None,
+            number: 0,
             is_authored: false,
             time: String::new(),
             indent: 0.0,
@@ -144,20 +146,20 @@ fn after_simultaneous_requests(
 /// misses. The event of an author's step is the outcome, so its row also covers what led to that
 /// outcome since the `previous` step's event.
 fn first_record(
-    content: &Content,
+    drawing: &Drawing,
     story: &Story,
     event: &KeyEvent,
     previous: RecordId,
 ) -> RecordId {
-    let mark = content.mark_of(event.id).map(|mark| content.marks[mark].id);
+    let mark = drawing.mark_of(event.id).map(|mark| drawing.marks[mark].id);
     let mut starts = vec![event.id];
     starts.extend(mark);
-    let cause = content.trace.record(mark.unwrap_or(event.id)).cause_id();
+    let cause = drawing.trace.record(mark.unwrap_or(event.id)).cause_id();
     if event.is_automatic() {
         let told_until = story
             .step_at(previous)
             .map(|step| story.steps[step].told_until);
-        let plan = content.view.mode.plan().map(|plan| &**plan);
+        let plan = drawing.plan;
         let section = plan.and_then(|plan| plan.section_at(event.id));
         let causes = [cause, section.and_then(|section| section.first_cause)];
         starts.extend(
@@ -170,19 +172,19 @@ fn first_record(
         let episode = story.log.owner(event.id).map(|id| story.log.episode(id));
         starts.extend(episode.map(|episode| episode.first));
         starts.extend(cause);
-        starts.extend(last_message_before(content, event.id));
+        starts.extend(last_message_before(drawing, event.id));
     }
     // A mark that stands for the previous event has to stay in that row.
-    let previous_mark = content.mark_of(previous).map(|mark| content.marks[mark].id);
+    let previous_mark = drawing.mark_of(previous).map(|mark| drawing.marks[mark].id);
     starts.retain(|start| *start > previous && Some(*start) > previous_mark);
     starts.into_iter().min().unwrap_or(event.id)
 }
 
 /// The marks at both ends of the message whose handler has made a record. For a violation, that is
 /// the handler of the event that completes it.
-fn last_message_before(content: &Content, id: RecordId) -> Vec<RecordId> {
-    let trace = content.trace;
-    let violations = content.run.violations();
+fn last_message_before(drawing: &Drawing, id: RecordId) -> Vec<RecordId> {
+    let trace = drawing.trace;
+    let violations = drawing.run.violations();
     let violation = violations.iter().find(|violation| violation.id == id);
     let culprit = violation.and_then(|violation| violation.events.last().copied());
     let Some(input) = step_input(trace, culprit.unwrap_or(id)) else {
@@ -191,15 +193,15 @@ fn last_message_before(content: &Content, id: RecordId) -> Vec<RecordId> {
     let record = trace.record(input);
     let send = (record.kind == RecordKind::Receive).then(|| trace.message(record.message).send);
     let drawn_at = |id: RecordId| {
-        content
+        drawing
             .mark_of(id)
-            .map_or(id, |mark| content.marks[mark].id)
+            .map_or(id, |mark| drawing.marks[mark].id)
     };
     Vec::from_iter(send.into_iter().chain([input]).map(drawn_at))
 }
 
 fn step_row(
-    content: &Content,
+    drawing: &Drawing,
     story: &Story,
     columns: &Columns,
     event: &KeyEvent,
@@ -208,7 +210,7 @@ fn step_row(
     let mut time = String::new();
     let mut indent = 0.0;
     if columns.shows_times {
-        time = format_time(content.trace.record(event.id).at_us);
+        time = format_time(drawing.trace.record(event.id).at_us);
         indent = Font::MUTED.width(&time) + TIME_GAP;
     }
     let paragraph = |record: RecordId, text: &str, indent: f32| Paragraph {
@@ -227,7 +229,7 @@ fn step_row(
     let texts = Vec::from_iter(
         sentences
             .iter()
-            .map(|sentence| content.words.apply(&sentence.text)),
+            .map(|sentence| drawing.words.apply(&sentence.text)),
     );
     let mut spread = Vec::new();
     if texts.join(" ") == event.step.says {
@@ -242,6 +244,7 @@ fn step_row(
     Row {
         first,
         event: Some(event.id),
+        number: event.number.unwrap_or_default(),
         is_authored: !event.is_automatic(),
         time,
         indent,

@@ -1,11 +1,12 @@
 //! Gives each kind of message and each state of a vertical figure its one wording.
 
+use super::Style;
 use super::columns::Columns;
 use super::graph::{Band, Graph};
 use super::labels::{BAND_WIDTH, narrowest_width, tag_font};
 use crate::layout::painter::Font;
 use crate::layout::wording::{choose_wordings, state_of};
-use crate::select::drawing::Content;
+use crate::select::drawing::Drawing;
 use lightcone_trace::RecordId;
 use lightcone_trace::hints::BandShape;
 use std::collections::BTreeSet;
@@ -19,27 +20,24 @@ const ARROW_ENDS_PX: f32 = 8.0;
 type TextWidth = fn(&str, Font) -> f32;
 
 impl Graph {
-    pub(super) fn choose_wordings(&mut self, content: &Content, columns: &Columns) {
+    pub(super) fn choose_wordings(&mut self, drawing: &Drawing, columns: &Columns, style: Style) {
         // A crowded page has no room for a second line, so it takes shorter words.
-        let is_crowded = content
-            .view
-            .paper()
-            .is_some_and(|paper| paper.style.is_dense);
-        let width_of: TextWidth = match is_crowded {
+
+        let width_of: TextWidth = match style.is_dense {
             true => |text, font| font.width(text),
             false => narrowest_width,
         };
-        self.choose_labels(content, width_of);
+        self.choose_labels(drawing, width_of);
         self.choose_tags(columns, width_of);
         self.join_equal_bands();
-        self.name_faults_once(content);
+        self.name_faults_once(drawing);
         self.remove_repeated_bands();
     }
 
     /// The names of bars count among the labels of their kind, and always have room.
-    fn choose_labels(&mut self, content: &Content, width_of: TextWidth) {
-        let marks = content.marks.iter().filter(|mark| mark.bar.is_some());
-        let bar_of = |id: RecordId| Some((id, content.view.mode.plan()?.bars.get(&id)?));
+    fn choose_labels(&mut self, drawing: &Drawing, width_of: TextWidth) {
+        let marks = drawing.marks.iter().filter(|mark| mark.bar.is_some());
+        let bar_of = |id: RecordId| Some((id, drawing.plan?.bars.get(&id)?));
         let bars = Vec::from_iter(marks.filter_map(|mark| bar_of(mark.id)));
         let lines = self.links.iter().map(|link| &link.line);
         let mut labels = Vec::from_iter(lines.map(|line| (line.kind, &line.wordings[..])));
@@ -81,14 +79,14 @@ impl Graph {
 
     /// A pause or a crash covers all tracks of a process, and is named on the first of those
     /// that have the same tag.
-    fn name_faults_once(&mut self, content: &Content) {
+    fn name_faults_once(&mut self, drawing: &Drawing) {
         let mut named = BTreeSet::new();
         for band in self
             .bands
             .iter_mut()
             .filter(|band| band.hint.shape == BandShape::Dashed)
         {
-            let process = content.lanes.tracks_around(band.lane).start;
+            let process = drawing.lanes.tracks_around(band.lane).start;
             let start_us = band.span[0].map(|node| self.nodes[node].at_us);
             if !named.insert((process, start_us, band.tag.clone())) {
                 band.tag.clear();

@@ -13,7 +13,7 @@ use crate::layout::painter::{
 use crate::layout::view::DiagramView;
 use crate::scene::font::text_width;
 use crate::scene::geometry::Orientation;
-use crate::select::drawing::{Content, Transmission};
+use crate::select::drawing::{Drawing, Transmission};
 use lightcone_base::shared_map::SharedMap;
 use lightcone_engine::Run;
 use lightcone_trace::DropReason;
@@ -43,6 +43,8 @@ const CHIP_SHARE: f32 = 0.17;
 /// Only this many items at the end of an instant are searched for chips that overhang.
 const OVERHANG_ITEMS_MAX: usize = 64;
 
+/// The width of a fold's column.
+const FOLD_PX: f32 = 104.0;
 /// An index into [`BandNeed::word_px`].
 const READABLE: usize = LabelRoom::Readable as usize;
 
@@ -64,6 +66,19 @@ pub(super) struct LabelNeed {
     pub(super) message: MessageId,
     /// Labels that read and look alike have the same number.
     pub(super) wording: usize,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct ArrowNeed {
+    /// The item that has sent it.
+    pub(super) sender: usize,
+    /// The first and the last gap between lanes that it crosses.
+    pub(super) gaps: [usize; 2],
+    pub(super) goes_up: bool,
+    /// The lanes of the sender and the receiver, if it reaches another lane.
+    pub(super) lanes: Option<[usize; 2]>,
+    /// The width of the chips that follow its sender, if that has arrows to both sides.
+    pub(super) sender_trail: f32,
 }
 
 /// Something that has a position on the axis.
@@ -88,10 +103,8 @@ pub(super) struct Item {
     pub(super) heading_px: f32,
     /// The new band of its lane, if the item is a change of band.
     pub(super) band: Option<BandNeed>,
-    /// The item that sent the arrow that ends here, and the first and last gap between lanes that
-    /// the arrow crosses.
-    pub(super) arrow: Option<(usize, [usize; 2])>,
-    pub(super) goes_up: bool,
+    /// The arrow that ends here.
+    pub(super) arrow: Option<ArrowNeed>,
     /// The room for that arrow's label, if it is the one to carry it.
     pub(super) label: LabelNeed,
     /// The same for an arrow that starts here, with its gaps. Moving its start takes less room than
@@ -104,12 +117,8 @@ pub(super) struct Item {
     pub(super) interval: Interval,
     /// How far the chips of the previous instant reach into that interval.
     pub(super) overhang: f32,
-    /// The lanes of the sender and the receiver of its arrow, if that reaches another lane.
-    pub(super) arrow_lanes: Option<[usize; 2]>,
-    /// The width of the chips that follow its arrow's sender, if that has arrows to both sides.
-    pub(super) sender_trail: f32,
     pub(super) is_chip: bool,
-    /// How far a repair has moved its instant on.
+    /// How far its instant is moved on: by a repair, or for the name of a bar or a fold.
     pub(super) push: f32,
     /// Its position, if a timeline has drawn it already.
     pub(super) fixed_px: Option<f32>,
@@ -141,21 +150,22 @@ pub(super) struct Collector<'a> {
     pub(super) run: &'a Run,
     pub(super) index: &'a DiagramIndex,
     pub(super) view: &'a DiagramView,
-    pub(super) content: &'a Content<'a>,
+    pub(super) drawing: &'a Drawing<'a>,
     pub(super) items: Vec<Item>,
 }
 
 impl<'a> Collector<'a> {
     /// Collects all items in their order. Also returns the bands that the lanes start with.
-    pub(super) fn collect(content: &'a Content<'a>) -> (Collector<'a>, Vec<BandNeed>) {
-        let Content {
-            run, index, view, ..
-        } = content;
+    pub(super) fn collect(
+        drawing: &'a Drawing<'a>,
+        view: &'a DiagramView,
+    ) -> (Collector<'a>, Vec<BandNeed>) {
+        let Drawing { run, index, .. } = drawing;
         let mut collector = Collector {
             run,
             index,
             view,
-            content,
+            drawing,
             items: Vec::new(),
         };
         if view.is_timeline() {
@@ -163,10 +173,11 @@ impl<'a> Collector<'a> {
         }
         collector.add_marks();
 
-        let first_bands: Vec<BandNeed> = (0..content.lanes.all.len())
+        let first_bands: Vec<BandNeed> = (0..drawing.lanes.all.len())
             .map(|lane| collector.add_bands(lane))
             .collect();
         collector.add_network_events();
+        collector.add_bars_and_folds();
 
         // A mark comes before the change of band that it causes.
         collector.items.sort_by_cached_key(|item| item.id);
@@ -194,8 +205,9 @@ impl<'a> Collector<'a> {
 
     fn add_marks(&mut self) {
         let mut host = 0;
-        for mark in &self.content.marks {
-            let width = mark.chip.as_deref().map_or(MARK_SPACING, |text| {
+        for mark in &self.drawing.marks {
+            let chip = mark.chip.as_deref().filter(|_| mark.bar.is_none());
+            let width = chip.map_or(MARK_SPACING, |text| {
                 self.extent(chip_width(text), 27.0) + CHIP_GAP
             });
             // An attached chip trails the last mark that has a position of its own.
@@ -214,7 +226,7 @@ impl<'a> Collector<'a> {
                 lane: Some(mark.lane),
                 half_width: width / 2.0,
                 is_attached: mark.is_attached,
-                is_chip: mark.chip.is_some(),
+                is_chip: chip.is_some(),
                 clock_px: mark
                     .clock
                     .as_ref()
@@ -227,11 +239,36 @@ impl<'a> Collector<'a> {
         }
     }
 
+    /// A bar takes room on each of its lanes, for itself and its name. A fold takes a column.
+    fn add_bars_and_folds(&mut self) {
+        for mark in &self.drawing.marks {
+            let Some(bar) = &mark.bar else { continue };
+            let name = bar.wordings.last().map_or("", String::as_str);
+            let name_px = self.extent(text_width(name, LABEL_FONT, true), LABEL_FONT);
+            for &lane in bar.lanes.iter().filter(|&&lane| lane != mark.lane) {
+                self.items.push(Item {
+                    lane: Some(lane),
+                    half_width: MARK_SPACING / 2.0,
+                    push: name_px.min(WORD_PX_MAX) + WORD_PADDING,
+                    ..self.item(mark.id)
+                });
+            }
+        }
+        for (records, _) in self.drawing.folds() {
+            self.items.push(self.item(records.start));
+            self.items.push(Item {
+                push: FOLD_PX,
+                is_sequential: true,
+                ..self.item(records.end - 1)
+            });
+        }
+    }
+
     /// Adds the start of each step of a timeline.
     fn add_headings(&mut self) {
         for heading in self.view.mode.headings() {
-            if self.content.records.contains(&heading.id) {
-                let text = self.content.words.apply(&heading.text);
+            if self.drawing.records.contains(&heading.id) {
+                let text = self.drawing.words.apply(&heading.text);
                 let text_px = self.extent(text_width(&text, SMALL_FONT, true), 0.0);
                 self.items.push(Item {
                     heading_px: HEADING_INDENT + text_px + HEADING_GAP,
@@ -244,17 +281,17 @@ impl<'a> Collector<'a> {
 
     /// Adds the changes of a lane's band, and returns the band that the lane starts with.
     fn add_bands(&mut self, lane: usize) -> BandNeed {
-        let records = &self.content.records;
+        let records = &self.drawing.records;
         let trace = self.run.trace();
-        let row = &self.content.lanes.all[lane];
+        let row = &self.drawing.lanes.all[lane];
         let starts = if row.is_thin {
             &[]
         } else {
-            self.index.hints.lane_bands(row, records)
+            row.bands(self.index, records)
         };
         let time = |start: &BandStart| trace.record(start.record).at_us;
         let first_us = self
-            .content
+            .drawing
             .marks
             .first()
             .map_or(0, |mark| trace.record(mark.id).at_us);
@@ -285,12 +322,19 @@ impl<'a> Collector<'a> {
             });
 
             let mut need = band
-                .map(|band| band_need(self.content, band, word, is_new))
+                .map(|band| band_need(self, band, word, is_new))
                 .unwrap_or_default();
             if keeps_instants && band.is_some() {
                 need.word_px = need.word_px.map(|px| px.max(LETTER_PX));
             }
 
+            if self
+                .drawing
+                .plan
+                .is_some_and(|plan| plan.is_folded(start.record))
+            {
+                continue;
+            }
             let precedes_marks = time(start) == 0 && first_us > 0;
             if start.record < records.start || precedes_marks {
                 first_band = BandNeed {
@@ -328,7 +372,7 @@ impl<'a> Collector<'a> {
         // Going backwards, the earliest start of an arrow that ends later.
         let mut earliest_sender = usize::MAX;
         for i in (1..self.items.len()).rev() {
-            if let Some((sender, _)) = self.items[i].arrow {
+            if let Some(ArrowNeed { sender, .. }) = self.items[i].arrow {
                 earliest_sender = earliest_sender.min(sender);
             }
             let is_spanned_by_arrow = earliest_sender < i;
@@ -360,7 +404,7 @@ impl<'a> Collector<'a> {
     /// Adds what has a position but no mark: losses, retransmissions, partitions and violations.
     fn add_network_events(&mut self) {
         let trace = self.run.trace();
-        let ends = self.content.arrows.iter().map(|drawn| drawn.arrow.end);
+        let ends = self.drawing.arrows.iter().map(|drawn| drawn.arrow.end);
         let losses = ends.filter(|&id| trace.record(id).kind == RecordKind::Drop);
         let cuts = self.index.changes().iter().copied().filter(|&id| {
             matches!(
@@ -370,13 +414,14 @@ impl<'a> Collector<'a> {
         });
         let steps = self
             .view
+            .selection
             .excerpt
             .events
             .iter()
             .map(|event| event.id)
-            .filter(|&id| self.content.mark_of(id).is_none());
+            .filter(|&id| self.drawing.mark_of(id).is_none());
         let resent = self
-            .content
+            .drawing
             .arrows
             .iter()
             .filter(|drawn| drawn.start != drawn.arrow.origin)
@@ -389,7 +434,7 @@ impl<'a> Collector<'a> {
             .chain(steps)
             .chain(violations)
         {
-            if self.content.records.contains(&id) {
+            if self.drawing.records.contains(&id) {
                 self.items.push(self.item(id));
             }
         }
@@ -398,9 +443,9 @@ impl<'a> Collector<'a> {
     /// The position of the item at which an arrow starts or ends with a record.
     fn item_of(&self, id: RecordId) -> Option<usize> {
         let id = self
-            .content
+            .drawing
             .mark_of(id)
-            .map_or(id, |mark| self.content.marks[mark].id);
+            .map_or(id, |mark| self.drawing.marks[mark].id);
         let first = self.items.partition_point(|item| item.id < id);
         let mut same = self.items[first..].iter().take_while(|item| item.id == id);
         Some(first + same.position(|item| item.band.is_none() && !item.is_sequential)?)
@@ -415,7 +460,7 @@ impl<'a> Collector<'a> {
         // For each sender with chips, the ends of its arrows, and whether they lie below it.
         let mut ends_after_chips: SharedMap<usize, Vec<(usize, bool)>> = SharedMap::default();
         let trace = self.run.trace();
-        for drawn in &self.content.arrows {
+        for drawn in &self.drawing.arrows {
             let (Some(from), Some(to)) = (self.item_of(drawn.start), self.item_of(drawn.arrow.end))
             else {
                 continue;
@@ -437,7 +482,7 @@ impl<'a> Collector<'a> {
                 Some(self.run.display_message_label(drawn.arrow.message))
             };
             let width = label.as_ref().map_or(0.0, |label| {
-                text_width(&self.content.words.apply(label), LABEL_FONT, true)
+                text_width(&self.drawing.words.apply(label), LABEL_FONT, true)
             });
             let wording_count = labels.len() + 1;
             let wording = *labels.get_or_insert_with((drawn.hint.hue, label), || wording_count);
@@ -454,8 +499,6 @@ impl<'a> Collector<'a> {
             } else {
                 0.0
             };
-            self.items[to].arrow = Some((from.min(to), [a.min(b), a.max(b)]));
-            self.items[to].goes_up = b < a;
             let label = LabelNeed {
                 px: label_px,
                 is_repeated: wording < wording_count,
@@ -466,14 +509,20 @@ impl<'a> Collector<'a> {
             self.items[to].label = label;
             // A reply starts where its request ends, and a multicast has room further on.
             let is_single = trace.record(drawn.start).sent_messages().len() == 1;
-            if self.items[from].arrow.is_none() && is_single {
+            if self.items[from].arrow.is_none() && from != to && is_single {
                 self.items[from].sent_label = Some(([a.min(b), a.max(b)], label));
             }
 
             let end = trace.record(drawn.arrow.end);
             let reaches_lane =
                 end.kind != RecordKind::Drop || drop_reason(end) == DropReason::Crashed;
-            self.items[to].arrow_lanes = (reaches_lane && a != b).then_some(drawn.lanes);
+            self.items[to].arrow = Some(ArrowNeed {
+                sender: from.min(to),
+                gaps: [a.min(b), a.max(b)],
+                goes_up: b < a,
+                lanes: (reaches_lane && a != b).then_some(drawn.lanes),
+                sender_trail: 0.0,
+            });
             if self.items[from].trail > 0.0 {
                 ends_after_chips
                     .get_or_insert_with(from, Vec::new)
@@ -486,9 +535,19 @@ impl<'a> Collector<'a> {
                 let chip =
                     (sender + 1..self.items.len()).find(|&item| self.items[item].is_attached);
                 for &(end, _) in ends {
-                    self.items[end].sender_trail = self.items[sender].trail;
+                    let trail = self.items[sender].trail;
+                    if let Some(arrow) = &mut self.items[end].arrow {
+                        arrow.sender_trail = trail;
+                    }
                     let duration_us = self.items[end].at_us - self.items[sender].at_us;
-                    if let (Some(chip), Some((_, [top, bottom]))) = (chip, self.items[end].arrow) {
+                    if let (
+                        Some(chip),
+                        Some(ArrowNeed {
+                            gaps: [top, bottom],
+                            ..
+                        }),
+                    ) = (chip, self.items[end].arrow)
+                    {
                         let lead_us =
                             CHIP_SHARE * duration_us as f32 / (bottom - top).max(1) as f32;
                         self.items[chip].lead_us = lead_us.max(self.items[chip].lead_us);
@@ -510,13 +569,19 @@ fn is_letter(start: &BandStart) -> bool {
 
 /// The room that a band's word needs. `short` is its wording for little room, and `is_new` says
 /// whether the lane has yet to show that wording.
-fn band_need(content: &Content, band: &BandHint, short: Option<&String>, is_new: bool) -> BandNeed {
+fn band_need(
+    collector: &Collector,
+    band: &BandHint,
+    short: Option<&String>,
+    is_new: bool,
+) -> BandNeed {
+    let Collector { drawing, view, .. } = collector;
     let width = |word: &String| {
-        let word = content.words.apply(word);
+        let word = drawing.words.apply(word);
         text_width(&word, BAND_FONT, band.hue != Hue::Grey).min(WORD_PX_MAX) + WORD_PADDING
     };
     let [long, short] = [band.wordings.first(), short].map(|word| word.map_or(0.0, width));
-    if band.shape == BandShape::Solid && content.view.shares_marks() {
+    if band.shape == BandShape::Solid && drawing.selection.shares_marks() {
         // A box reaches beyond its first and last record.
         return BandNeed {
             word_px: [short, short, long, long].map(|px| px - WORD_PADDING),
@@ -532,7 +597,7 @@ fn band_need(content: &Content, band: &BandHint, short: Option<&String>, is_new:
         .wordings
         .first()
         .is_some_and(|word| word.contains(char::is_numeric));
-    let readable = if has_number && is_new && content.view.footer {
+    let readable = if has_number && is_new && view.footer {
         long
     } else {
         short

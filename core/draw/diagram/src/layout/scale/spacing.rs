@@ -8,22 +8,21 @@
 //! An *instant* is a sequence of items with the same time. It is *pushed* if it lies to the right
 //! of where its time would put it. A *gap* is the space between two neighbouring lanes.
 
-use super::Hindsight;
 use super::clearance::{
     CHIP_REACH, Clearance, MARK_CLEARANCE, MARK_REACH, Obstacle, Ray, lane_positions,
 };
+use super::items::ArrowNeed;
 use super::items::LabelNeed;
 use super::items::{
     BandNeed, Collector, HEADING_PADDING, Interval, Item, SILENCE_DELAYS_MIN, SILENCE_SHARE_MIN,
     WORD_PADDING,
 };
 use super::{AxisScale, Knot, Silence};
-use crate::index::TrackRow;
 use crate::index::axis::Axis;
 use crate::layout::painter::MARK_SPACING;
-use crate::select::drawing::Content;
+use crate::layout::view::DiagramView;
+use crate::select::drawing::Drawing;
 use lightcone_trace::RecordId;
-use std::sync::Arc;
 
 /// The least horizontal extent of an arrow, so that it visibly points forwards.
 const SLANT_PX: f32 = 7.0;
@@ -165,17 +164,15 @@ pub(crate) struct Spacing {
     label_gaps: Vec<bool>,
     /// For each lane, the first track of its process.
     first_tracks: Vec<usize>,
-    tracks: Arc<[TrackRow]>,
-    hindsight: Arc<Hindsight>,
 }
 
 impl Spacing {
     /// `end_us` extends the axis beyond the last mark.
-    pub(crate) fn new(content: &Content, end_us: Option<u64>) -> Spacing {
-        let Content { run, index, .. } = content;
+    pub(crate) fn new(drawing: &Drawing, view: &DiagramView, end_us: Option<u64>) -> Spacing {
+        let Drawing { run, index, .. } = drawing;
         let trace = run.trace();
-        let records = content.records.clone();
-        let (mut collector, first_bands) = Collector::collect(content);
+        let records = drawing.records.clone();
+        let (mut collector, first_bands) = Collector::collect(drawing, view);
         let items = &mut collector.items;
 
         let instant = |id: RecordId, at_us: u64| Item {
@@ -192,7 +189,7 @@ impl Spacing {
         let lead_max_us = on_screen_us.max(LEAD_SHARE_MAX * last_us as f64);
         let has_short_lead = records.start == 0 && first_us > 0 && (first_us as f64) < lead_max_us;
         if items.is_empty() || has_short_lead {
-            items.insert(0, instant(0, content.time_before().unwrap_or(0)));
+            items.insert(0, instant(0, drawing.time_before().unwrap_or(0)));
         }
 
         // Held messages need room for their arrows.
@@ -211,31 +208,25 @@ impl Spacing {
         if run.scenario().setup.is_always_holding() {
             space_by_order(&mut collector.items);
         }
-        let hindsight = Hindsight {
-            folds: content.folded_messages(),
-            ambiguous_chips: Arc::clone(&index.hints.summary.ambiguous_chips),
-        };
-        Spacing {
-            hindsight: Arc::new(hindsight),
-            ..Spacing::of_items(collector, first_bands)
-        }
+        Spacing::of_items(collector, first_bands)
     }
 
     pub(super) fn of_items(collector: Collector<'_>, first_bands: Vec<BandNeed>) -> Spacing {
         let Collector {
             index,
             view,
-            content,
+            drawing,
             ..
         } = collector;
-        let records = content.records.clone();
+        let records = drawing.records.clone();
         let bounds_us = (
-            content.time_before().unwrap_or(0),
-            content.time_of(records.end).unwrap_or(u64::MAX),
+            drawing.time_before().unwrap_or(0),
+            drawing.time_of(records.end).unwrap_or(u64::MAX),
         );
         let has_columns = collector.items.iter().any(|item| item.heading_px > 0.0);
 
         let heading_saving = if view
+            .selection
             .excerpt
             .events
             .iter()
@@ -246,13 +237,13 @@ impl Spacing {
         } else {
             HEADING_PADDING / 2.0
         };
-        let lanes_below = content.lanes.all.iter().skip(1);
+        let lanes_below = drawing.lanes.all.iter().skip(1);
         let label_gaps = lanes_below
             .map(|below| !below.is_continuation)
             .chain([true])
             .collect();
-        let first_tracks = (0..content.lanes.all.len())
-            .map(|lane| content.lanes.tracks_around(lane).start)
+        let first_tracks = (0..drawing.lanes.all.len())
+            .map(|lane| drawing.lanes.tracks_around(lane).start)
             .collect();
 
         Spacing {
@@ -264,12 +255,10 @@ impl Spacing {
             row_px: 1_000.0,
             is_wrapped: false,
             has_columns,
-            lane_ys: lane_positions(&content.lanes, view),
+            lane_ys: lane_positions(&drawing.lanes, view),
             heading_saving,
             label_gaps,
             first_tracks,
-            tracks: index.hints.tracks.rows(),
-            hindsight: Arc::default(),
         }
     }
 
@@ -500,9 +489,6 @@ impl Spacing {
             positions: self.positions(&placement.px),
             silences: self.silences(&placement.px),
             records: self.records.clone(),
-            tracks: Arc::clone(&self.tracks),
-            hindsight: Arc::clone(&self.hindsight),
-            background_from_us: None,
             is_to_scale: placement.pushed < 1.0 && pass.to_scale_us == f64::MAX,
         }
     }
@@ -646,14 +632,19 @@ impl PassState<'_> {
         } else {
             0.0
         };
-        if let Some((sender, gaps)) = item.arrow
+        if let Some(ArrowNeed {
+            sender,
+            gaps,
+            goes_up,
+            ..
+        }) = item.arrow
             && let Some(&sent) = self.px.get(sender)
         {
             least = least.max(sent + SLANT_PX);
             // A label stands before its arrow, which only reaches a gap on part of its way.
             let label_px = self.label_px(item.label);
             let end_beyond = |gap: usize| {
-                let share = self.clearance.share_at_gap(gaps, item.goes_up, gap);
+                let share = self.clearance.share_at_gap(gaps, goes_up, gap);
                 sent + (self.gap_edges[gap] + label_px - sent) / share
             };
             if label_px > 0.0 {
@@ -692,10 +683,10 @@ impl PassState<'_> {
     }
 
     fn ray_of(&self, item: &Item) -> Option<Ray> {
-        let (sender, _) = item.arrow?;
+        let arrow = item.arrow?;
         Some(Ray {
-            start_px: *self.px.get(sender)?,
-            lanes: item.arrow_lanes?,
+            start_px: *self.px.get(arrow.sender)?,
+            lanes: arrow.lanes?,
         })
     }
 
@@ -709,10 +700,10 @@ impl PassState<'_> {
     /// Between arrows that leave to both sides, the sender's chips have to move on to where those
     /// have left the lane.
     fn make_room_for_chips(&mut self, item: &Item, ray: Ray, px: f32) {
-        if item.sender_trail > 0.0 {
+        if let Some(arrow) = item.arrow.filter(|arrow| arrow.sender_trail > 0.0) {
             let left = self.clearance.departure(ray, px);
             let lane = &mut self.lanes[ray.lanes[0]];
-            lane.edge = lane.edge.max(left + item.sender_trail);
+            lane.edge = lane.edge.max(left + arrow.sender_trail);
         }
     }
 
@@ -735,10 +726,16 @@ impl PassState<'_> {
         if item.heading_px > 0.0 {
             self.heading_edge = px + item.heading_px - self.heading_saving;
         }
-        if let Some((sender, gaps)) = item.arrow {
+        if let Some(ArrowNeed {
+            sender,
+            gaps,
+            goes_up,
+            ..
+        }) = item.arrow
+        {
             let sent = self.px[sender];
             for gap in gaps[0]..gaps[1] {
-                let share = self.clearance.share_at_gap(gaps, item.goes_up, gap);
+                let share = self.clearance.share_at_gap(gaps, goes_up, gap);
                 self.gap_edges[gap] = self.gap_edges[gap].max(sent + share * (px - sent));
             }
         }

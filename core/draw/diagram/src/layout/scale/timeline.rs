@@ -12,12 +12,10 @@ use crate::index::axis::Axis;
 use crate::layout::axis::axis_length;
 use crate::layout::framing::Framing;
 use crate::layout::view::DiagramView;
-use crate::select::drawing::Content;
-use crate::select::lanes::Lanes;
+use crate::select::selection::Background;
 use lightcone_engine::Run;
 use lightcone_trace::RecordId;
 use std::rc::Rc;
-use std::sync::Arc;
 
 /// The width of a message delay in the scenario's own network, and its limits in any other.
 const DELAY_PX: f64 = 42.0;
@@ -114,9 +112,6 @@ impl Default for Timeline {
                 silences: Vec::new(),
                 records: 0..RecordId::MAX,
                 is_to_scale: false,
-                background_from_us: None,
-                tracks: [].into(),
-                hindsight: Arc::default(),
             },
             record_count: 0,
             needed_px: 0.0,
@@ -164,7 +159,7 @@ impl Timeline {
     ) -> Framing {
         let record_count = run.trace().len();
         self.truncate(record_count);
-        let newest = if view.skips_background() {
+        let newest = if view.selection.skips_background() {
             index.last_in_foreground(record_count)
         } else {
             record_count.checked_sub(1)
@@ -174,9 +169,9 @@ impl Timeline {
         }
         self.record_count = record_count;
 
-        let axis_px = axis_length(&Lanes::of(run, index, view), view);
+        let axis_px = axis_length(&view.lanes(run, index), view);
         let heartbeats_px = is_live.then(|| TAIL_PX_MAX.min(TAIL_SHARE_MAX * f64::from(axis_px)));
-        let mut scale = self.with_tail(run, index, heartbeats_px);
+        let (mut scale, background) = self.with_tail(run, index, heartbeats_px);
         let now = scale.knots[scale.knots.len() - 1];
         let needed = self.needed_px.max(now.px + LEAD_PX);
         if needed > self.length.max(axis_px) {
@@ -191,9 +186,7 @@ impl Timeline {
         Framing {
             scale: Some(Rc::new(scale)),
             axis_px: axis_px.into(),
-            order: index.lane_order(run.names().len(), &[]),
-            idle_lanes: view.left_out.clone(),
-            expanded: Vec::new(),
+            background,
         }
     }
 
@@ -202,9 +195,11 @@ impl Timeline {
     }
 
     fn place_new_items(&mut self, run: &Run, index: &DiagramIndex, view: &DiagramView) {
-        let records = self.context_start()..run.trace().len();
-        let content = Content::select(run, index, view, records, usize::MAX);
-        let (mut collector, first_bands) = Collector::collect(&content);
+        let selected = view.selection.records_in(run.trace());
+        let records = self.context_start().clamp(selected.start, selected.end)..selected.end;
+        self.placed.records = view.selection.records.clone();
+        let drawing = view.drawing_of(run, index, records, usize::MAX);
+        let (mut collector, first_bands) = Collector::collect(&drawing, view);
         let old_count = self.fix_old_items(&mut collector.items);
 
         let items = &mut collector.items;
@@ -229,7 +224,6 @@ impl Timeline {
                 },
             );
         }
-        self.placed.tracks = index.hints.tracks.rows();
         self.needed_px = length;
     }
 
@@ -257,7 +251,12 @@ impl Timeline {
 
     /// The placed scale, extended to the end of the run. `heartbeats_px` is the room for the latest
     /// heartbeats, or `None` if they are not shown.
-    fn with_tail(&self, run: &Run, index: &DiagramIndex, heartbeats_px: Option<f64>) -> AxisScale {
+    fn with_tail(
+        &self,
+        run: &Run,
+        index: &DiagramIndex,
+        heartbeats_px: Option<f64>,
+    ) -> (AxisScale, Background) {
         let trace = run.trace();
         let start = self.last_knot();
         let end_us = run.scenario().until_us.max(trace.last_us()) as f64;
@@ -269,6 +268,7 @@ impl Timeline {
         };
 
         let mut scale = self.placed.clone();
+        let mut background = Background::Skipped;
         let mut tail_px = density.gap_px(end_us - start.us);
         let last_message = trace.message_count().checked_sub(1);
         if let Some(room_px) = heartbeats_px
@@ -281,10 +281,10 @@ impl Timeline {
             let margin_px = f64::from(MARGIN_PX).min((from_us - start.us) * px_per_us);
             push_knot(&mut scale.knots, knot(from_us, margin_px));
             tail_px = tail_px.max(margin_px + (end_us - from_us) * px_per_us);
-            scale.background_from_us = Some(from_us as u64);
+            background = Background::DrawnAfter(from_us as u64);
         }
         push_knot(&mut scale.knots, knot(end_us, tail_px));
-        scale
+        (scale, background)
     }
 }
 

@@ -1,6 +1,6 @@
-//! Finds the arrows of a view: which messages and frames have ended, and on which lanes.
+//! Finds the arrows of a drawing: which messages and frames have ended, and on which lanes.
 
-use super::{Content, Transmission};
+use super::{Drawing, Transmission};
 use crate::index::message_kinds::LINK_LAYER;
 use crate::index::{Arrow, arrow_ending_at};
 use lightcone_base::sort::set_of;
@@ -8,7 +8,7 @@ use lightcone_trace::hints::{Hue, MessageHint};
 use lightcone_trace::{NONE, NodeId, RecordId};
 use std::rc::Rc;
 
-impl Content<'_> {
+impl Drawing<'_> {
     fn arrows_in_range(&self) -> Vec<Arrow> {
         // Search up to the records on either side of the range, so that arrows which only pass
         // through are found too.
@@ -52,7 +52,7 @@ impl Content<'_> {
 
             let hint = if arrow.link {
                 self.shows_frame(arrow).then_some(&frame_hint)
-            } else if self.admit(self.message_visibility(arrow.message)) {
+            } else if self.shows_message(arrow.message) {
                 index.hints.message(arrow.message)
             } else {
                 None
@@ -80,9 +80,12 @@ impl Content<'_> {
 
     /// Whether a link-layer frame is drawn. Pinned frames and evidence always are.
     fn shows_frame(&self, arrow: Arrow) -> bool {
-        let is_evidence = self.view.evidence.contains(&arrow.message)
+        let is_evidence = self.pointer.evidence.contains(&arrow.message)
             && self.trace.message(arrow.message).send == arrow.origin;
-        is_evidence || self.is_pinned(arrow.end) || !self.view.hidden.contains(&LINK_LAYER)
+        is_evidence
+            || self.is_pinned(arrow.end)
+            || self.is_shown_event(arrow.origin)
+            || !self.selection.hidden.contains(&LINK_LAYER)
     }
 
     fn receiver_of(&self, arrow: Arrow) -> Option<NodeId> {
@@ -109,10 +112,7 @@ impl Content<'_> {
 
     /// See [`Transmission::start`].
     fn start_of(&self, arrow: Arrow) -> RecordId {
-        let tells_story = self.view.folded
-            && self.view.axis == crate::index::axis::Axis::Story
-            && self.view.cut.is_none();
-        if !tells_story {
+        if !self.selection.folded || self.pointer.cut.is_some() {
             return arrow.origin;
         }
         let retransmission = self.index.retransmissions.of_arrival(arrow.end);

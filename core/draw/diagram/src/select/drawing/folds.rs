@@ -1,45 +1,51 @@
-//! What is folded in a view, and the counts that stand for folded retries.
+//! What is folded in a drawing, and the counts that stand for folded retries.
 
-use super::Content;
+use super::Drawing;
 use crate::index::DiagramIndex;
 use crate::index::folding::Unfolded;
-use crate::layout::view::DiagramView;
+use crate::select::overview::StepDetail;
+use crate::select::pointer::Pointer;
+use crate::select::selection::Selection;
 use lightcone_base::format::pluralize;
 use lightcone_base::sort::map_of;
 use lightcone_trace::{MessageId, RecordId, RecordKind, Trace};
 use std::collections::BTreeMap;
+use std::ops::Range;
 
-/// The round trips and the retries that a view's steps tell, or that the user points at.
+/// The round trips and the retries that a selection's steps tell, or that the user points at.
 pub(super) fn unfolded_in(
     trace: &Trace,
     index: &DiagramIndex,
-    view: &DiagramView,
+    selection: &Selection,
+    pointer: &Pointer,
     pinned: &[RecordId],
 ) -> Unfolded {
     let mut unfolded = Unfolded::default();
     // An automatic step may begin at the end of a round trip without telling it.
     let is_only_start = |id: RecordId| {
-        let mut events = view.excerpt.events.iter();
         trace.record(id).kind != RecordKind::Request
-            && !view.chosen.contains(&Some(id))
-            && events.any(|step| step.id == id && step.is_automatic())
+            && !pointer.chosen.contains(&Some(id))
+            && selection.excerpt.has_automatic_step_at(id)
     };
     let pointed = pinned.iter().filter(|&&id| !is_only_start(id));
-    for &id in pointed.chain(&view.told).filter(|&&id| id < trace.len()) {
+    for &id in pointed
+        .chain(&selection.told)
+        .filter(|&&id| id < trace.len())
+    {
         unfolded.add_told(trace, index, id);
     }
 
     let delayed = index.delayed().iter().map(|&(message, _)| message);
-    for message in delayed.chain(view.pinned_messages(trace, pinned)) {
+    for message in delayed.chain(selection.pinned_messages(trace, pointer, pinned)) {
         unfolded.add_message(index, message);
     }
     unfolded
 }
 
-impl Content<'_> {
+impl Drawing<'_> {
     /// If a message is folded, what the legend calls it.
     pub(crate) fn fold_of(&self, message: MessageId) -> Option<&'static str> {
-        if !self.view.folded {
+        if !self.selection.folded {
             return None;
         }
         let is_grouped = |node| self.lanes.is_grouped(node);
@@ -47,13 +53,28 @@ impl Content<'_> {
 
         // A run that is playing may not have shown yet that a message is plumbing.
         let planned = || {
-            let name = self.view.scale.as_ref()?.hindsight.folds.get(&message)?;
+            let name = self.selection.hindsight.as_ref()?.folds.get(&message)?;
             (!self.unfolded.contains(self.index, message)).then_some(*name)
         };
         known.or_else(planned)
     }
 
-    /// The folded messages among the content's records.
+    /// The stretches among the drawing's records that have a name instead of arrows.
+    pub(crate) fn folds(&self) -> Vec<(Range<RecordId>, String)> {
+        let sections = self.plan.iter().flat_map(|plan| &plan.sections);
+        let folds = sections.filter(|section| section.detail == StepDetail::Folded);
+        let mut found = Vec::new();
+        for section in folds {
+            let first = section.first.max(self.records.start);
+            let records = first..(section.last + 1).min(self.records.end);
+            if !records.is_empty() {
+                found.push((records, self.words.label(&section.heading)));
+            }
+        }
+        found
+    }
+
+    /// The folded messages among the drawing's records.
     pub(crate) fn folded_messages(&self) -> BTreeMap<MessageId, &'static str> {
         let records = self.records.clone().map(|id| self.trace.record(id));
         let sent = records.flat_map(|record| record.sent_messages());

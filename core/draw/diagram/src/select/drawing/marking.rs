@@ -1,11 +1,10 @@
 //! What the user has marked: an event with its past and future, a pair of events, or a cut.
 
-use super::Content;
-use crate::layout::painter::CONCURRENT_ALPHA;
-use crate::layout::view::DiagramView;
-use lightcone_trace::causality::{happened_before, path};
+use super::Drawing;
+use lightcone_trace::NONE;
+use lightcone_trace::RecordId;
+use lightcone_trace::causality::happened_before;
 use lightcone_trace::hints::{BandHint, Hue};
-use lightcone_trace::{MessageId, RecordId, Trace};
 use std::sync::Arc;
 
 /// The past or the future of the event in focus, on one lane.
@@ -15,44 +14,31 @@ pub(crate) struct Cone {
     pub(crate) span: [Option<RecordId>; 2],
 }
 
-impl DiagramView {
-    /// One causal path between the two selected events. Empty if there is none.
-    pub(crate) fn causal_path(&self, trace: &Trace) -> Vec<RecordId> {
-        match self.chosen {
-            [Some(a), Some(b)] if a.max(b) < trace.len() => path(trace, a.min(b), a.max(b)),
-            _ => Vec::new(),
-        }
-    }
-
-    /// Whether a message is received inside the user's cut, but sent outside it.
-    pub(crate) fn crosses_cut_backwards(&self, message: MessageId) -> bool {
-        let cut = self.cut.as_ref();
-        cut.is_some_and(|cut| cut.backwards.contains(&message))
-    }
-}
-
-impl Content<'_> {
+impl Drawing<'_> {
     /// Whether the past and the future of the event in focus are bands. They are not if states need
     /// the lanes.
     fn shows_cones_as_bands(&self) -> bool {
         self.trace.bands.is_empty()
     }
 
-    /// The opacity of a record, which is lower if it is concurrent with the one in focus.
-    pub(crate) fn alpha_of(&self, id: RecordId) -> f32 {
+    /// The event whose past and future are shown.
+    pub(crate) fn focus(&self) -> Option<RecordId> {
+        let has_clock =
+            |&id: &RecordId| id < self.trace.len() && self.trace.record(id).stamp != NONE;
+        self.pointer.focus.filter(has_clock)
+    }
+
+    /// Whether a record is faded, because it is concurrent with the one in focus.
+    pub(crate) fn is_faded(&self, id: RecordId) -> bool {
         let is_related = |focus: RecordId| {
             focus == id || happened_before(self.trace, id.min(focus), id.max(focus))
         };
-        if self.shows_cones_as_bands() || self.focus.is_none_or(is_related) {
-            1.0
-        } else {
-            CONCURRENT_ALPHA
-        }
+        !self.shows_cones_as_bands() && !self.focus().is_none_or(is_related)
     }
 
     pub(crate) fn cones(&self, lane: usize) -> Vec<Cone> {
         let mut cones = Vec::new();
-        let Some(focus) = self.focus else {
+        let Some(focus) = self.focus() else {
             return cones;
         };
         if !self.shows_cones_as_bands() || self.is_dense {
@@ -81,7 +67,7 @@ impl Content<'_> {
     fn cone_band(&self, focus: RecordId, hue: Hue, word: &str) -> Arc<BandHint> {
         let mut wordings = Vec::new();
         if let Some(name) = self.index.drawn_name(focus)
-            && self.view.folded
+            && self.selection.folded
         {
             wordings.push(format!("{word} of {name}"));
         }

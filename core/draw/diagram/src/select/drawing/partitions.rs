@@ -1,6 +1,6 @@
 //! The sides of partitions, how long they last, and where they stop a message.
 
-use super::{Content, Transmission};
+use super::{Drawing, Transmission};
 use crate::index::Arrow;
 use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::episodes::FaultState;
@@ -19,8 +19,8 @@ pub(crate) struct Side {
     pub(crate) name: Option<String>,
 }
 
-impl Content<'_> {
-    /// The marked sides of all partitions that last into the content's records.
+impl Drawing<'_> {
+    /// The marked sides of all partitions that last into the drawing's records.
     pub(crate) fn sides(&self) -> Vec<Side> {
         let changes = self.index.changes().iter();
         let begun = changes.take_while(|&&id| id < self.records.end);
@@ -134,16 +134,16 @@ impl Content<'_> {
     }
 
     /// What the legend says about the boxes. A partition loses a message only on arrival, so one
-    /// that is sent shortly before the heal crosses the edge of a box.
-    pub(crate) fn explain_sides(&self) -> Vec<String> {
+    /// that is sent shortly before the heal crosses the edge of a box. Only a figure says so, because on
+    /// screen a remark that comes and goes would move the lanes.
+    pub(crate) fn explain_sides(&self, is_figure: bool) -> Vec<String> {
         let outlasts_partition = |drawn: &Transmission| {
             let partition = self.partition_at(drawn.start);
             self.trace.record(drawn.arrow.end).kind == RecordKind::Receive
                 && partition.is_some_and(|partition| self.separates(partition, drawn.arrow))
         };
         let mut remarks = vec!["A box marks a partition.".into()];
-        // On screen, a remark that comes and goes would move the lanes.
-        if self.view.footer && self.arrows.iter().any(outlasts_partition) {
+        if is_figure && self.arrows.iter().any(outlasts_partition) {
             remarks.push("A message gets across if the partition heals before it arrives.".into());
         }
         remarks

@@ -4,7 +4,7 @@
 //! those who take part, no silence, and no foreign message. Its bar stands after all its causes and
 //! before all its effects.
 
-use super::selection::{Form, Selection};
+use super::told::{Form, Told};
 use super::{Bar, StepDetail};
 use crate::index::SubjectId;
 use crate::index::causes::{send_of, trigger_of};
@@ -46,18 +46,12 @@ struct Round {
 struct Effects(BTreeSet<(NodeId, RecordId, RecordId)>);
 
 impl Effects {
-    fn of(selection: &Selection<'_>) -> Effects {
-        let Selection { trace, index, .. } = *selection;
-        let events = selection
-            .events
-            .iter()
-            .filter(|&&id| selection.has_own_mark(id));
-        let unreceived = selection
-            .unreceived
-            .iter()
-            .map(|&id| trace.message(id).send);
+    fn of(told: &Told<'_>) -> Effects {
+        let Told { trace, index, .. } = *told;
+        let events = told.events.iter().filter(|&&id| told.has_own_mark(id));
+        let unreceived = told.unreceived.iter().map(|&id| trace.message(id).send);
         let records = events.chain(&index.band_effects).copied().chain(unreceived);
-        let sends = selection.ends.keys().map(|&end| (send_of(trace, end), end));
+        let sends = told.ends.keys().map(|&end| (send_of(trace, end), end));
         let all = records.map(|id| (id, id)).chain(sends);
         Effects(
             all.map(|(id, end)| (trace.record(id).node, id, end))
@@ -79,18 +73,73 @@ impl Effects {
     }
 }
 
-impl<'a> Selection<'a> {
+impl<'a> Told<'a> {
     /// Removes the messages that bars can stand for, and returns those bars.
     pub(super) fn close_rounds(&mut self) -> BTreeMap<RecordId, Bar> {
         let effects = Effects::of(self);
-        let mut bars = BTreeMap::new();
-        for round in self.rounds(&effects) {
-            if let Some(place) = self.place_of_bar(&round, &effects) {
-                bars.insert(place, self.bar(&round));
-                self.remove(&round);
+        let placed = |round: Round| Some((self.place_of_bar(&round, &effects)?, round));
+        let mut closable = Vec::from_iter(self.rounds(&effects).into_iter().filter_map(placed));
+
+        // A reader would take a bar and an arrow for different kinds of message. So a kind that has
+        // to be an arrow once is always one, which may open rounds with further kinds.
+        loop {
+            let arrows = self.kinds_of_arrows(&closable);
+            let worthy = closable
+                .iter()
+                .filter(|(_, round)| self.is_worth_bar(round));
+            let worthy = set_of(worthy.flat_map(|(_, round)| self.kinds_of(round)));
+            let count = closable.len();
+            closable.retain(|(_, round)| {
+                let mut kinds = self.kinds_of(round);
+                kinds.all(|kind| worthy.contains(kind) && !arrows.contains(kind))
+            });
+            if closable.len() == count {
+                break;
             }
         }
+
+        let mut bars = BTreeMap::new();
+        for (place, round) in closable {
+            bars.insert(place, self.bar(&round));
+            self.remove(&round);
+        }
         bars
+    }
+
+    fn kinds_of(&self, round: &Round) -> impl Iterator<Item = &'static str> {
+        let kind = |&receive: &RecordId| self.run.message_kind(self.trace.record(receive).message);
+        round.receives.iter().map(kind)
+    }
+
+    /// The kinds of the messages that arrive outside these rounds. An open step has been asked to
+    /// differ from the others, so it does not count.
+    fn kinds_of_arrows(&self, rounds: &[(RecordId, Round)]) -> BTreeSet<&'static str> {
+        let receives = rounds.iter().flat_map(|(_, round)| &round.receives);
+        let closed = set_of(receives.flat_map(|&receive| self.ends_closed_with(receive)));
+        let is_arrow = |&&end: &&RecordId| {
+            self.trace.record(end).kind == RecordKind::Receive
+                && !closed.contains(&end)
+                && !self.plan.section_of(end).is_some_and(|step| step.is_open)
+        };
+        let arrows = self.ends.keys().filter(is_arrow);
+        let delayed = self.index.delayed().iter().map(|&(message, _)| message);
+        let messages = arrows.map(|&end| self.trace.record(end).message);
+        set_of(messages.chain(delayed).map(|id| self.run.message_kind(id)))
+    }
+
+    /// A receive, and the ends of its multicast on which nothing depends.
+    fn ends_closed_with(&self, receive: RecordId) -> Vec<RecordId> {
+        let copies = self.copies_of(send_of(self.trace, receive));
+        let idle = copies.filter(|copy| self.ends.get(copy) == Some(&Form::Copy));
+        idle.chain([receive]).collect()
+    }
+
+    fn is_worth_bar(&self, round: &Round) -> bool {
+        let is_preliminary = round.receives.iter().all(|&id| self.is_preliminary(id));
+        let detail = self
+            .detail_at(round.last_receive)
+            .filter(|_| !is_preliminary);
+        round.receives.len() >= messages_min(detail)
     }
 
     /// Whether there is a silence between two records of a process's peers, or a fault among them.
@@ -167,19 +216,9 @@ impl<'a> Selection<'a> {
         rounds
     }
 
-    /// The record at which a round's bar stands. `None` if no place is true, or a bar is not worth
-    /// it.
+    /// The record at which a round's bar stands. `None` if no place is true.
     fn place_of_bar(&self, round: &Round, effects: &Effects) -> Option<RecordId> {
         let receives = set_of(round.receives.iter().copied());
-        let is_preliminary = receives.iter().all(|&id| self.is_preliminary(id));
-        let detail = if is_preliminary {
-            None
-        } else {
-            self.detail_at(round.last_receive)
-        };
-        if receives.len() < messages_min(detail) {
-            return None;
-        }
 
         let effect_of = |&receive: &RecordId| {
             let node = self.trace.record(receive).node;
@@ -226,7 +265,7 @@ impl<'a> Selection<'a> {
 
     /// The ends of all messages of a send.
     pub(super) fn copies_of(&self, send: RecordId) -> impl Iterator<Item = RecordId> + use<'a> {
-        let Selection { trace, index, .. } = *self;
+        let Told { trace, index, .. } = *self;
         let sent = trace.record(send).sent_messages();
         sent.flat_map(move |message| index.ends_of(trace, message))
     }
@@ -266,7 +305,7 @@ impl<'a> Selection<'a> {
             (None, _) => ("", vec![self.run.display_message_label(main)]),
         };
         Bar {
-            members: self.members_of(round, main),
+            members: self.members_of(round),
             hue: hue.unwrap_or(Hue::Grey),
             wordings,
             kind,
@@ -275,9 +314,9 @@ impl<'a> Selection<'a> {
         }
     }
 
-    /// A process with several tracks takes part on those that its messages are about. The sender of
-    /// the `main` message comes first.
-    fn members_of(&self, round: &Round, main: MessageId) -> Vec<(NodeId, Option<SubjectId>)> {
+    /// A process with several tracks takes part on those that its messages are about. The one that
+    /// has started the round comes first.
+    fn members_of(&self, round: &Round) -> Vec<(NodeId, Option<SubjectId>)> {
         let mut members = Vec::new();
         for &receive in &round.receives {
             for end in [send_of(self.trace, receive), receive] {
@@ -292,7 +331,10 @@ impl<'a> Selection<'a> {
             .into_iter()
             .map(|(node, subject)| (node, subject.or(common)));
         let mut members = Vec::from_iter(members);
-        let sender = self.trace.message(main).from;
+        let sender = self
+            .trace
+            .record(send_of(self.trace, round.receives[0]))
+            .node;
         sort_by_key(&mut members, |&(node, subject)| {
             (node != sender, node, subject)
         });
@@ -316,13 +358,10 @@ impl<'a> Selection<'a> {
     /// Removes a round's messages, and a request that only starts it.
     fn remove(&mut self, round: &Round) {
         for &receive in &round.receives {
-            self.ends.remove(&receive);
-            let send = send_of(self.trace, receive);
-            for copy in self.copies_of(send) {
-                if self.ends.get(&copy) == Some(&Form::Copy) {
-                    self.ends.remove(&copy);
-                }
+            for end in self.ends_closed_with(receive) {
+                self.ends.remove(&end);
             }
+            let send = send_of(self.trace, receive);
             let input = self.trace.record(send).cause_id();
             let request = input.filter(|&id| self.trace.record(id).kind == RecordKind::Request);
             if let Some(request) = request {

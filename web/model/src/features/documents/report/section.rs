@@ -1,6 +1,7 @@
 //! What a report stores of a run or an experiment.
 
 use super::SavedPicture;
+use crate::features::export::figure_choices;
 use crate::page::parts::Part;
 use crate::page::platform::Platform;
 use crate::persistence::migrations::reports::{is_private, is_private_link};
@@ -8,7 +9,8 @@ use crate::persistence::share_link::WRITTEN_CHARS_MAX;
 use crate::session::Session;
 use crate::session::links::{AXIS_NAMES, CLOCK_LABEL_NAMES, DETAIL_NAMES, name_of, parse_name};
 use lightcone_diagram::scene::Scene;
-use lightcone_diagram::{Axis, DiagramIndex, FigurePreset};
+use lightcone_diagram::{Axis, FigurePreset};
+use lightcone_diagram::{Choices, DetailLevel, DiagramIndex, KeptLanes};
 use lightcone_engine::Run;
 use lightcone_exercises::report::{
     Report, ReportFigures, ReportInput, ReportSection, begin_with_system, move_questions,
@@ -18,6 +20,7 @@ use lightcone_figures::figure::{Moment, ViewFigure};
 use lightcone_figures::{ViewId, ViewSource};
 use lightcone_script::experiment::Results;
 use lightcone_spec::ClockLabels;
+use lightcone_trace::NodeId;
 use lightcone_trace::RecordId;
 use serde::{Deserialize, Serialize};
 use std::cell::{OnceCell, RefCell};
@@ -71,6 +74,8 @@ pub(crate) struct SavedRun {
     axis: String,
     labels: String,
     detail: String,
+    #[serde(default)]
+    lanes: SavedLanes,
     visible: Range<RecordId>,
     #[serde(skip)]
     run: OnceCell<Result<Run, String>>,
@@ -80,6 +85,16 @@ pub(crate) struct SavedRun {
     /// The picture for each [`SystemMoment`], since every edit lays the report out again.
     #[serde(skip)]
     systems: [OnceCell<Result<Scene, String>>; 2],
+}
+
+/// The rest of a run's [`Choices`].
+#[derive(Clone, Default, Serialize, Deserialize)]
+struct SavedLanes {
+    hidden_kinds: Vec<String>,
+    collapsed: Vec<NodeId>,
+    order: Vec<NodeId>,
+    toggled_groups: Vec<NodeId>,
+    expanded: Option<Vec<NodeId>>,
 }
 
 /// Whether figures have only the visible part of the run, and the questions whose events they name.
@@ -95,7 +110,7 @@ impl SavedRun {
         run.extend(run.now_us());
         let mut endless = s.document.scenario();
         endless.until_us = 0;
-        let level = s.figure_detail();
+        let choices = figure_choices(s);
         // An example loses its title with the first edit.
         let named = match &*run.scenario().title {
             "" => &s.document.tree().original_scenario,
@@ -110,7 +125,14 @@ impl SavedRun {
             records: run.trace().len(),
             axis: name_of(&AXIS_NAMES, s.view.viewport.axis()).into(),
             labels: name_of(&CLOCK_LABEL_NAMES, s.view.detail.clock_labels()).into(),
-            detail: name_of(&DETAIL_NAMES, s.view.detail.is_summary().then_some(level)).into(),
+            detail: name_of(&DETAIL_NAMES, choices.detail).into(),
+            lanes: SavedLanes {
+                hidden_kinds: Vec::from_iter(choices.hidden.iter().map(ToString::to_string)),
+                collapsed: choices.collapsed,
+                order: choices.order,
+                toggled_groups: choices.toggled_groups,
+                expanded: choices.kept_lanes.map(|kept| kept.expanded),
+            },
             visible: s.visible_records(),
             run: Ok(run).into(),
             figures: RefCell::default(),
@@ -134,6 +156,35 @@ impl SavedRun {
         Ok(run.as_ref()?)
     }
 
+    fn choices(&self, run: &Run) -> Choices {
+        let index = DiagramIndex::of(run);
+        let SavedLanes {
+            hidden_kinds,
+            collapsed,
+            order,
+            toggled_groups,
+            expanded,
+        } = self.lanes.clone();
+        let mut choices = Choices {
+            detail: parse_name(&DETAIL_NAMES, Some(&self.detail))
+                .unwrap_or(DetailLevel::EveryEvent),
+            labels: parse_name(&CLOCK_LABEL_NAMES, Some(&self.labels)).unwrap_or(ClockLabels::None),
+            collapsed,
+            order,
+            toggled_groups,
+            kept_lanes: expanded.map(|expanded| KeptLanes {
+                expanded,
+                ..KeptLanes::default()
+            }),
+            ..Choices::of(run, &index)
+        };
+        let is_hidden = |kind: &&&str| hidden_kinds.iter().any(|hidden| hidden == **kind);
+        choices
+            .hidden
+            .extend(index.kinds().iter().filter(is_hidden));
+        choices
+    }
+
     /// Draws the run when it is first needed.
     pub(super) fn draw(
         &self,
@@ -146,12 +197,11 @@ impl SavedRun {
         cached.take_if(|(known, _)| *known != key);
         let (_, figures) = cached.get_or_insert_with(|| {
             let visible = self.visible.start..self.visible.end.min(run.trace().len());
-            let figures = ReportFigures::for_questions(
+            let figures = ReportFigures::of(
                 run,
                 parse_name(&AXIS_NAMES, Some(&self.axis)).unwrap_or(Axis::Story),
-                parse_name(&CLOCK_LABEL_NAMES, Some(&self.labels)).unwrap_or(ClockLabels::None),
+                self.choices(run),
                 section.visible_only.then_some(visible),
-                parse_name(&DETAIL_NAMES, Some(&self.detail)).flatten(),
                 &section.input.questions,
             );
             (key, Rc::new(figures))

@@ -21,7 +21,7 @@ pub(super) enum Form {
     Arrow,
 }
 
-pub(super) struct Selection<'a> {
+pub(super) struct Told<'a> {
     pub(super) run: &'a Run,
     pub(super) trace: &'a Trace,
     pub(super) index: &'a DiagramIndex,
@@ -39,15 +39,15 @@ pub(super) struct Selection<'a> {
     unclaimed: BTreeMap<(EpisodeId, NodeId), Vec<RecordId>>,
 }
 
-impl<'a> Selection<'a> {
+impl<'a> Told<'a> {
     /// The `kept` records are selected whatever the detail of their steps.
     pub(super) fn new(
         run: &'a Run,
         index: &'a DiagramIndex,
         plan: &'a OverviewPlan,
         kept: &[RecordId],
-    ) -> Selection<'a> {
-        let mut selection = Selection {
+    ) -> Told<'a> {
+        let mut told = Told {
             run,
             trace: run.trace(),
             index,
@@ -59,22 +59,21 @@ impl<'a> Selection<'a> {
             unclaimed: BTreeMap::new(),
         };
         for id in run.trace().ids().filter(|&id| plan.fold_at(id).is_none()) {
-            selection.list_receive(id);
-            if let Some(form) = selection.wanted_form(id) {
-                selection.add(id, form);
+            told.list_receive(id);
+            if let Some(form) = told.wanted_form(id) {
+                told.add(id, form);
             }
         }
         for &id in kept.iter().filter(|&&id| id < run.trace().len()) {
-            selection.add(id, Form::Arrow);
+            told.add(id, Form::Arrow);
         }
         // Bands are drawn from the first step on, whatever the steps tell.
         let bands = index.band_effects.iter();
-        selection
-            .pending
+        told.pending
             .extend(bands.filter(|&&id| plan.story.step_at(id).is_some()));
-        selection.add_causes();
-        selection.add_further_hops();
-        selection
+        told.add_causes();
+        told.add_further_hops();
+        told
     }
 
     fn list_receive(&mut self, id: RecordId) {
@@ -290,7 +289,7 @@ impl<'a> Selection<'a> {
     }
 
     fn add_causes(&mut self) {
-        let Selection { trace, index, .. } = *self;
+        let Told { trace, index, .. } = *self;
         while let Some(effect) = self.pending.pop() {
             // A folded step stands for all that happens in it.
             if self.plan.fold_at(effect).is_some() {
@@ -313,7 +312,7 @@ impl<'a> Selection<'a> {
 
     /// A message that is passed on is drawn to its last hop, or it would seem to stop halfway.
     fn add_further_hops(&mut self) {
-        let Selection { run, trace, .. } = *self;
+        let Told { run, trace, .. } = *self;
         let mut receives = Vec::from_iter(self.ends.keys().copied());
         while let Some(receive) = receives.pop() {
             let record = trace.record(receive);
@@ -339,7 +338,7 @@ impl<'a> Selection<'a> {
     /// The round trips and the retries that stay: those that the steps tell, and those on whose way
     /// another selected message is sent.
     pub(super) fn unfolded(&self) -> Unfolded {
-        let Selection { trace, index, .. } = *self;
+        let Told { trace, index, .. } = *self;
         let plumbing = &index.hints.summary.plumbing;
         let mut unfolded = self.plan.unfolded.clone();
         // A round trip that stays may have an earlier one among its own causes.
@@ -357,22 +356,11 @@ impl<'a> Selection<'a> {
         unfolded
     }
 
-    /// Removes the folded messages. Returns their names, and the processes whose redirects only the
-    /// lanes can decide on.
-    pub(super) fn fold(
-        &mut self,
-        unfolded: &Unfolded,
-    ) -> (BTreeSet<&'static str>, BTreeSet<NodeId>) {
-        let Selection { trace, index, .. } = *self;
+    /// Removes the folded messages.
+    pub(super) fn fold(&mut self, unfolded: &Unfolded) {
+        let Told { trace, index, .. } = *self;
         let fold_of = |message| unfolded.fold_of(index, message, &|_| false);
-        let mut names = BTreeSet::new();
-        let mut redirecting = BTreeSet::new();
-        let mut is_drawn = |message: MessageId| {
-            let trip = index.hints.summary.plumbing.trip_of(message);
-            redirecting.extend(trip.filter(|trip| trip.is_redirect).map(|trip| trip.home));
-            names.extend(fold_of(message));
-            fold_of(message).is_none()
-        };
+        let is_drawn = |message| fold_of(message).is_none();
         self.ends
             .retain(|&end, _| is_drawn(trace.record(end).message));
         self.unreceived.retain(|&message| is_drawn(message));
@@ -387,7 +375,6 @@ impl<'a> Selection<'a> {
             let first = request.and_then(|id| index.hints.summary.plumbing.by_request.get(&id));
             first.is_none_or(|&first| fold_of(first).is_none())
         });
-        (names, redirecting)
     }
 
     /// What an effect has waited for: all that its process has received in its episode before.

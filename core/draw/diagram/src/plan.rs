@@ -1,0 +1,169 @@
+//! The one planner. It makes the automatic choices of a run's drawing, by measuring it at a reference
+//! size. The screen and every export start from its result, so they draw the same.
+
+use crate::index::DiagramIndex;
+use crate::index::axis::Axis;
+use crate::layout::fit::page::{ROWS_MARKS_MAX, rank};
+use crate::layout::fit::{FigureRequest, FigureSize, Fitter, fit_selection};
+use crate::layout::framing::is_clean_row;
+use crate::layout::preset::FigurePreset;
+use crate::layout::view::DiagramView;
+use crate::scene::geometry::Orientation;
+use crate::select::choices::{Choices, DetailLevel};
+use crate::select::pointer::Pointer;
+use crate::select::selection::Selection;
+use crate::select::selector::Selector;
+use lightcone_engine::Run;
+use lightcone_engine::story::{Story, builder_for_clocks};
+use lightcone_split::split_point;
+use std::sync::Arc;
+
+/// The reference size is a window of 1366×650. These are the width of its diagram, and that beside a
+/// script.
+const LAPTOP_WIDTH_PX: f32 = 863.0;
+const BESIDE_SCRIPT_WIDTH_PX: f32 = 692.0;
+/// More lanes than this have no room side by side, so such a run keeps its time axis.
+const PROCESSES_MAX: usize = 16;
+/// What remains of a summary with more marks is too slow to lay out as rows.
+const SUMMARY_MARKS_MAX: usize = 10_000;
+
+/// What is drawn of a run that has been simulated to its end. `story` is written for the chosen clocks.
+pub fn plan(run: &Run, index: &DiagramIndex, story: &Arc<Story>, choices: &Choices) -> Selection {
+    let selector = Selector::new(run, index, story, choices);
+    let summary = selector.summary();
+    let has_rows = match choices.detail {
+        DetailLevel::EveryEvent | DetailLevel::Summary => false,
+        DetailLevel::Automatic => prefers_rows(&selector, &summary),
+        DetailLevel::Steps | DetailLevel::Overview => true,
+    };
+    let rows = has_rows.then(|| plan_rows(&selector, &summary));
+    rows.flatten().unwrap_or(summary)
+}
+
+/// What [`DetailLevel::Automatic`] stands for in a run: the summary or the steps.
+pub fn automatic_detail(
+    run: &Run,
+    index: &DiagramIndex,
+    story: &Arc<Story>,
+    choices: &Choices,
+) -> DetailLevel {
+    let selector = Selector::new(run, index, story, choices);
+    match prefers_rows(&selector, &selector.summary()) {
+        true => DetailLevel::Steps,
+        false => DetailLevel::Summary,
+    }
+}
+
+fn prefers_rows(selector: &Selector, summary: &Selection) -> bool {
+    let Selector { run, index, .. } = *selector;
+    if run.names().len() > PROCESSES_MAX || summary.excerpt.events.is_empty() {
+        return false;
+    }
+    if summary.is_tangled || selector.joins_subject() {
+        return true;
+    }
+
+    let width = match run.scenario().last_script() {
+        Some(_) => BESIDE_SCRIPT_WIDTH_PX,
+        None => LAPTOP_WIDTH_PX,
+    };
+    let mut view = DiagramView {
+        selection: summary.clone(),
+        axis: Axis::Story,
+        height: width,
+        ..DiagramView::whole(width, 0, 0.0, 1.0)
+    };
+    view.selection.add_idle_lanes(run, index, None);
+    !is_clean_row(run, index, &view)
+}
+
+/// `None` if the run is too long for rows. A short one does not need this, so it stays out of the
+/// page's first download.
+#[split_point("rows")]
+fn plan_rows(selector: &Selector, summary: &Selection) -> Option<Selection> {
+    let Selector { run, index, .. } = *selector;
+    let has_room =
+        |selection: &Selection, marks_max| !selection.drawing(run, index, marks_max).is_dense;
+    if !has_room(summary, SUMMARY_MARKS_MAX) {
+        return None;
+    }
+
+    let selection = if selector.needs_summary() {
+        selector.summary_in_rows()
+    } else if selector.may_keep_summary() {
+        clearer_in_rows(selector)
+    } else {
+        selector.steps_in_rows()
+    };
+    has_room(&selection, ROWS_MARKS_MAX).then_some(selection)
+}
+
+/// An author's steps speak of the summary's arrows, so it stays unless it is clearly worse on a page.
+fn clearer_in_rows(selector: &Selector) -> Selection {
+    let request = FigureRequest {
+        has_caption: true,
+        height_max_mm: f32::INFINITY,
+        ..FigureRequest::story(FigureSize::Preset(FigurePreset::Page), None)
+    };
+    let judge = |selection: &Selection| {
+        let Selector { run, index, .. } = *selector;
+        Fitter::new(run, index, selection.clone(), Pointer::default(), request).judge_rows()
+    };
+
+    let summary = selector.summary_in_rows();
+    let Some(of_summary) = judge(&summary) else {
+        return selector.steps_in_rows();
+    };
+    if of_summary.is_passable() {
+        return summary;
+    }
+    let steps = selector.steps_in_rows();
+    match judge(&steps).is_some_and(|of_steps| rank(&of_steps) <= rank(&of_summary)) {
+        true => steps,
+        false => summary,
+    }
+}
+
+/// Like [`plan`], for a caller that does not have the run's story.
+pub fn plan_run(run: &Run, index: &DiagramIndex, choices: &Choices) -> Selection {
+    let needs_story = choices.shows_steps || choices.detail != DetailLevel::EveryEvent;
+    let story = needs_story.then(|| builder_for_clocks(run, choices.labels).build(run));
+    plan(run, index, &Arc::new(story.unwrap_or_default()), choices)
+}
+
+/// Plans a run's drawing, and fits it to a figure.
+pub fn fit_figure(
+    run: &Run,
+    index: &DiagramIndex,
+    choices: &Choices,
+    request: FigureRequest,
+) -> DiagramView {
+    let mut choices = choices.clone();
+    // The screen has rows only on the story axis.
+    if choices.detail == DetailLevel::Automatic && request.axis != Axis::Story {
+        choices.detail = DetailLevel::Summary;
+    }
+    let selection = plan_run(run, index, &choices);
+    fit_selection(run, index, selection, Pointer::default(), request)
+}
+
+/// A run's drawing in a preset size, with time running to the right. With `fixed_range`, it is the
+/// summary of that part.
+pub fn figure_view(
+    run: &Run,
+    index: &DiagramIndex,
+    axis: Axis,
+    preset: FigurePreset,
+    fixed_range: Option<(f64, f64)>,
+) -> DiagramView {
+    let mut choices = Choices::of(run, index);
+    if fixed_range.is_some() {
+        choices.detail = DetailLevel::Summary;
+    }
+    let request = FigureRequest {
+        axis,
+        orientation: Some(Orientation::Right),
+        ..FigureRequest::story(FigureSize::Preset(preset), fixed_range)
+    };
+    fit_figure(run, index, &choices, request)
+}
