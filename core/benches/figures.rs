@@ -6,9 +6,9 @@ use lightcone_core::engine::run;
 use lightcone_core::labs::parse;
 use lightcone_core::script::compile;
 use lightcone_diagram::{
-    Axis, Caption, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Rows,
-    RunFigure, fit_figure,
+    Caption, DiagramIndex, FigurePreset, FigureRequest, FigureSize, Rows, RunFigure, fit_figure,
 };
+use lightcone_diagram::{Choices, DetailLevel, plan};
 use lightcone_engine::story::Story;
 use std::hint::black_box;
 use std::time::Instant;
@@ -48,8 +48,7 @@ fn measure(json: &str) -> (f64, f64) {
     let mut shortest = f64::MAX;
     for _ in 0..REPETITIONS {
         let start = Instant::now();
-        let base = DiagramView::summary(&run, &index, Axis::Story);
-        let view = fit_figure(&run, &index, base, request);
+        let view = fit_figure(&run, &index, &Choices::of(&run, &index), request);
         let caption = Caption::of(&run, None);
         black_box(RunFigure::new(
             &run,
@@ -71,11 +70,12 @@ fn measure_rows(json: &str) -> (f64, f64) {
     let mut shortest = f64::MAX;
     for _ in 0..REPETITIONS {
         let start = Instant::now();
-        let base = DiagramView {
-            width: 640.0,
-            ..DiagramView::summary(&run, &index, Axis::Story)
+        let choices = Choices {
+            detail: DetailLevel::Steps,
+            ..Choices::of(&run, &index)
         };
-        black_box(Rows::fit(&run, &index, base, &story, true).expect("the run has rows"));
+        let selection = plan(&run, &index, &story, &choices);
+        black_box(Rows::fit(&run, &index, selection, 640.0, true).expect("the run has rows"));
         shortest = shortest.min(1e3 * start.elapsed().as_secs_f64());
     }
     (story.steps.len() as f64, shortest)

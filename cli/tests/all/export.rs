@@ -388,7 +388,7 @@ fn a_sequence_diagram_has_the_arrows_and_steps_of_its_figure() {
         assert_eq!(arrows.count(), drawn.len(), "{name}: {text}");
         assert_eq!(
             text.matches(": Step ").count(),
-            view.excerpt.events.len(),
+            view.selection.excerpt.events.len(),
             "{name}"
         );
     }

@@ -387,7 +387,7 @@ fn an_overview_has_the_steps_that_run_prints_and_can_open_them() {
     assert_eq!(count_elections(&["--open", "2,3"]), 1);
     assert_rejected(
         &[&args[..], &["overview", "--open", "7"]].concat(),
-        "--open: there is no step 7; the figure has 6 steps",
+        "--open: there is no step 7; the run has 6 steps",
     );
     assert_rejected(
         &[&args[..], &["summary", "--open", "1"]].concat(),

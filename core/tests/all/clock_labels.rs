@@ -3,6 +3,8 @@
 use crate::common::{run_builtin_with_index, run_with_index};
 use lightcone_core::engine::Run;
 use lightcone_core::spec::ClockLabels;
+use lightcone_diagram::Choices;
+use lightcone_diagram::DetailLevel;
 use lightcone_diagram::scene::{Scene, Shape};
 use lightcone_diagram::{
     Axis, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize, Orientation,
@@ -19,20 +21,23 @@ fn figure(
     size: FigureSize,
     folded: bool,
 ) -> Scene {
-    let base = DiagramView {
+    let detail = if folded {
+        DetailLevel::Summary
+    } else {
+        DetailLevel::EveryEvent
+    };
+    let base = Choices {
         labels,
-        folded,
-        ..DiagramView::summary(run, index, Axis::Story)
-    };
-    let request = FigureRequest {
-        may_skip: false,
+        detail,
         shows_steps: false,
-        ..FigureRequest::story(size, None)
+        ..Choices::of(run, index)
     };
+    let end = index.end(Axis::Story, run.scenario().until_us as f64);
+    let request = FigureRequest::story(size, Some((0.0, end)));
     lay_out(
         run,
         index,
-        &fit_figure(run, index, base, request),
+        &fit_figure(run, index, &base, request),
         &run.frame(),
     )
 }
@@ -109,14 +114,14 @@ fn no_figure_drops_a_clock() {
             let (run, index) = run_builtin_with_index(lab.spec().id, id);
             for labels in [ClockLabels::Lamport, ClockLabels::Vector] {
                 for preset in FigurePreset::ALL {
-                    let base = DiagramView {
+                    let base = Choices {
                         labels,
-                        ..DiagramView::summary(&run, &index, Axis::Story)
+                        ..Choices::of(&run, &index)
                     };
                     let view = fit_figure(
                         &run,
                         &index,
-                        base,
+                        &base,
                         FigureRequest::story(FigureSize::Preset(preset), None),
                     );
                     let count = lay_out(&run, &index, &view, &run.frame()).clockless;

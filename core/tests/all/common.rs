@@ -8,9 +8,9 @@ use lightcone_core::spec::BuiltinScenario;
 use lightcone_core::trace::frame::{Frame, Panel};
 use lightcone_diagram::scene::{Scene, Shape};
 use lightcone_diagram::{
-    Axis, DiagramIndex, DiagramView, FigurePreset, Framing, Highlights, ResolvedSteps, figure_view,
-    lay_out,
+    Axis, DiagramIndex, DiagramView, FigurePreset, Framing, figure_view, lay_out,
 };
+use lightcone_diagram::{Choices, DetailLevel, plan_run};
 use serde_json::Value;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -97,40 +97,26 @@ pub(crate) fn preset_figure(
 /// The summary of a whole run as the page frames it in a diagram of `width` pixels, which scrolls
 /// if it has to.
 pub(crate) fn framed_view(run: &Run, index: &DiagramIndex, width: f32) -> DiagramView {
-    let excerpt = Highlights {
-        events: ResolvedSteps::of(run).events,
-        numbered: true,
-        ..Highlights::default()
-    };
-    let base = DiagramView {
-        width,
+    let mut view = DiagramView {
+        selection: plan_run(run, index, &choices(run, index, DetailLevel::Summary)),
         height: 450.0,
-        excerpt,
-        ..DiagramView::summary(run, index, Axis::Story)
+        axis: Axis::Story,
+        ..DiagramView::whole(width, 0, 0.0, 1.0)
     };
-    let Framing {
-        scale,
-        axis_px,
-        order,
-        idle_lanes,
-        expanded,
-    } = Framing::of(run, index, base.clone());
-    let ((from, to), length) = scale
-        .as_ref()
-        .map(|scale| (scale.range(), scale.length()))
-        .expect("the story axis");
-    let width = width + (length - axis_px) as f32;
-    let lit = run.cited_records();
-    DiagramView {
-        width,
-        from,
-        to,
-        scale,
-        order,
-        left_out: idle_lanes,
-        expanded,
-        lit,
-        ..base
+    view.selection.add_idle_lanes(run, index, None);
+    let framing = Framing::of(run, index, &view);
+    framing.apply(&mut view);
+    let scale = framing.scale.expect("the story axis");
+    (view.from, view.to) = scale.range();
+    view.width += (scale.length() - framing.axis_px) as f32;
+    view
+}
+
+/// The choices with which a run opens, at a level of detail.
+pub(crate) fn choices(run: &Run, index: &DiagramIndex, detail: DetailLevel) -> Choices {
+    Choices {
+        detail,
+        ..Choices::of(run, index)
     }
 }
 

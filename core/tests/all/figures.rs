@@ -276,11 +276,14 @@ fn filters_keep_relevant_records_and_hide_unrelated_lanes() {
     );
     let view = figure_view(&run, &index, Axis::Story, FigurePreset::Page, None);
     assert!(
-        !view.left_out.is_empty(),
+        !view.selection.lanes.left_out.is_empty(),
         "clients that have nothing to do with it"
     );
     let scene = lay_out(&run, &index, &view, &run.frame());
-    assert_eq!(scene.names.len() + view.left_out.len(), run.names().len());
+    assert_eq!(
+        scene.names.len() + view.selection.lanes.left_out.len(),
+        run.names().len()
+    );
     assert!(
         scene.events.iter().all(|event| event.at.1 > 0.0),
         "nothing stands on a lane that is not there"

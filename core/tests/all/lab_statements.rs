@@ -4,7 +4,7 @@ use crate::common::{
     builtin_scenario, framed_view, parse_scenario, run_builtin_with_index, run_with_index,
 };
 use lightcone_core::trace::{RecordKind, frame::Panel, hints::Hue};
-use lightcone_diagram::{DiagramView, lay_out};
+use lightcone_diagram::lay_out;
 use serde_json::{Value, json};
 
 /// Each request is a client's number, a lock and a mode. Returns the clients' final bands.
@@ -81,11 +81,9 @@ fn only_a_timeout_has_the_timeout_symbol() {
     ] {
         let (run, index) = run_builtin_with_index(lab, id);
         for folded in [true, false] {
-            let view = DiagramView {
-                folded,
-                ..framed_view(&run, &index, 4000.0)
-            };
-            let legend = lay_out(&run, &index, &view, &run.frame()).legend;
+            let mut view = framed_view(&run, &index, 4000.0);
+            view.selection.folded = folded;
+            let legend = lay_out(&run, &index, &view, &run.frame()).footer.legend;
             assert_eq!(
                 legend.iter().any(|(_, meaning)| *meaning == "Timeout"),
                 has_timeout,

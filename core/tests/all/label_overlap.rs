@@ -9,6 +9,7 @@ use lightcone_core::labs::{self, LABS};
 use lightcone_core::spec::{BuiltinScenario, ClockLabels};
 use lightcone_diagram::scene::Shape;
 use lightcone_diagram::{Axis, DiagramIndex, DiagramView, LOGICAL_STEP, Orientation, lay_out};
+use lightcone_diagram::{Cursor, LaneSelection, Selection};
 
 fn sampled_views(
     run: &Run,
@@ -41,12 +42,21 @@ fn sampled_views(
                         let view = DiagramView {
                             height,
                             axis,
-                            labels,
-                            folded: axis == Axis::Story,
                             orientation,
-                            // Zoomed views also reorder the lanes.
-                            order: if zoom > 1.0 { vec![2, 0] } else { Vec::new() },
-                            now_us: Some(now_us),
+                            selection: Selection {
+                                labels,
+                                folded: axis == Axis::Story,
+                                // Zoomed views also reorder the lanes.
+                                lanes: LaneSelection {
+                                    order: if zoom > 1.0 { vec![2, 0] } else { Vec::new() },
+                                    ..LaneSelection::default()
+                                },
+                                ..Selection::default()
+                            },
+                            cursor: Cursor {
+                                now_us: Some(now_us),
+                                ..Cursor::default()
+                            },
                             ..DiagramView::whole(
                                 width,
                                 run.names().len(),
@@ -91,13 +101,13 @@ fn check_scenario(lab: &str, builtin: &BuiltinScenario, report: &mut OverlapRepo
         {
             // Select two events in some views.
             if i % 3 == 0 && events.len() > 4 {
-                view.chosen = [
+                view.pointer.chosen = [
                     Some(events[events.len() / 3]),
                     Some(events[events.len() / 2]),
                 ];
             }
             if i % 5 == 0 {
-                view.collapsed = vec![1];
+                view.selection.lanes.collapsed = vec![1];
             }
             let scene = lay_out(&run, &index, &view, &frame);
             report.texts += scene
@@ -111,7 +121,7 @@ fn check_scenario(lab: &str, builtin: &BuiltinScenario, report: &mut OverlapRepo
                 builtin.id,
                 view.orientation,
                 view.axis,
-                view.labels,
+                view.selection.labels,
                 view.width,
                 view.height,
                 view.to

@@ -19,10 +19,8 @@ fn scene_with_lane_order(
 ) -> Scene {
     let mut index = DiagramIndex::default();
     index.update(run);
-    let mut view = DiagramView {
-        order: order.to_vec(),
-        ..DiagramView::whole(900.0, 3, 0.0, 100_000.0)
-    };
+    let mut view = DiagramView::whole(900.0, 3, 0.0, 100_000.0);
+    view.selection.lanes.order = order.to_vec();
     change(&mut view);
     lay_out(run, &index, &view, &run.frame())
 }
@@ -88,7 +86,7 @@ fn the_smaller_side_of_a_partition_and_cut_lines_follow_the_lane_order() {
     }
     let handles = vec![(20_000.0, 0); 3];
     let cut = scene_with_lane_order(&run, &[2, 0, 1], |view| {
-        view.cut = Some(CutLine {
+        view.pointer.cut = Some(CutLine {
             handles,
             chosen: None,
             backwards: Vec::new(),
@@ -111,8 +109,9 @@ fn records_without_a_process_can_be_selected_and_focused() {
     assert!(nowhere.is_some(), "the partition happens at no process");
     for a in 0..=len {
         for b in [None, nowhere, Some(len - 1)] {
-            let scene =
-                scene_with_lane_order(&run, &[], |v| (v.focus, v.chosen) = (Some(a), [Some(a), b]));
+            let scene = scene_with_lane_order(&run, &[], |v| {
+                (v.pointer.focus, v.pointer.chosen) = (Some(a), [Some(a), b])
+            });
             assert_eq!(scene.lanes.len(), 3);
         }
     }

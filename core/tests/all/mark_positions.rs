@@ -13,6 +13,7 @@ use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{EventHitbox, Scene, Shape, ShapeOwner};
 use lightcone_diagram::write::svg;
 use lightcone_diagram::{Axis, DiagramIndex, DiagramView, Orientation, is_dense, lay_out};
+use lightcone_diagram::{Cursor, Selection};
 
 /// Allowed rounding error, in pixels.
 const ROUNDING: f32 = 0.02;
@@ -44,9 +45,15 @@ fn sampled_views(
                         height,
                         axis,
                         orientation,
-                        labels: ClockLabels::Own,
-                        now_us: Some(now_us),
-                        seen_us: Some(now_us),
+                        selection: Selection {
+                            labels: ClockLabels::Own,
+                            ..Selection::default()
+                        },
+                        cursor: Cursor {
+                            now_us: Some(now_us),
+                            seen_us: Some(now_us),
+                            ..Cursor::default()
+                        },
                         ..DiagramView::whole(
                             width,
                             run.names().len(),
@@ -141,7 +148,7 @@ fn find_position_errors(
                 }
             }
             Shape::Line { from, .. } if item.ink == ColourRole::Accent && item.part.is_none() => {
-                let now_us = view.now_us.unwrap_or(0) as f64;
+                let now_us = view.cursor.now_us.unwrap_or(0) as f64;
                 let expected = axis_position_px(
                     view,
                     scene,
@@ -345,7 +352,7 @@ fn an_export_draws_every_event_where_the_screen_shows_density() {
     };
     let (dense, all) = marks(&view);
     assert!(!dense && all > 5_000, "{all}");
-    view.now_us = Some(1_800_000);
+    view.cursor.now_us = Some(1_800_000);
     let (dense, few) = marks(&view);
     assert!(dense && few < 100, "{few}");
 }

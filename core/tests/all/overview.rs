@@ -1,5 +1,6 @@
 //! The overview draws a run's story, and is never false.
 
+use crate::common::choices;
 use crate::common::{
     parse_scenario, run_builtin_with_index, run_with_index, scaled_cases, scene_texts,
 };
@@ -9,13 +10,13 @@ use lightcone_core::labs::LABS;
 use lightcone_core::protocol::episodes::Prominence;
 use lightcone_core::spec::Setup;
 use lightcone_core::trace::{ActionTime, PlannedAction, RecordId, RecordKind};
+use lightcone_diagram::Choices;
 use lightcone_diagram::scene::theme::Theme;
 use lightcone_diagram::scene::{Scene, Shape, ShapeOwner};
 use lightcone_diagram::write::svg;
 use lightcone_diagram::{
-    Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
-    FigureRequest, FigureSize, ResolvedSteps, RunFigure, fit_figure, fit_story_figure, lay_out,
-    round_trip_of,
+    Caption, DetailLevel, DiagramIndex, DiagramView, FigurePreset, FigureRequest, FigureSize,
+    ResolvedSteps, RunFigure, fit_figure, lay_out, round_trip_of,
 };
 use lightcone_engine::event_ref::find_step_event;
 use lightcone_engine::story::Story;
@@ -44,15 +45,12 @@ const FIVE_ACTIONS: [(u64, &str); 5] = [
 ];
 
 fn overview(run: &Run, index: &DiagramIndex, open: Vec<RecordId>) -> Scene {
-    let base = DiagramView::summary(run, index, Axis::Story);
+    let choices = Choices {
+        open,
+        ..choices(run, index, DetailLevel::Overview)
+    };
     let request = FigureRequest::story(FigureSize::Growing, None);
-    let view = fit_story_figure(
-        run,
-        index,
-        base,
-        request,
-        &DetailRequest::new(DetailLevel::Overview, open),
-    );
+    let view = fit_figure(run, index, &choices, request);
     lay_out(run, index, &view, &run.frame())
 }
 
@@ -89,12 +87,7 @@ fn page_view(run: &Run, index: &DiagramIndex) -> DiagramView {
         has_caption: true,
         ..FigureRequest::story(FigureSize::Preset(FigurePreset::Page), None)
     };
-    fit_figure(
-        run,
-        index,
-        DiagramView::summary(run, index, Axis::Story),
-        request,
-    )
+    fit_figure(run, index, &Choices::of(run, index), request)
 }
 
 #[test]
@@ -102,7 +95,7 @@ fn the_default_figure_of_a_changed_run_tells_its_story() {
     let (run, index) = continued("raft-lock", &FIVE_ACTIONS, 10_000);
     let view = page_view(&run, &index);
     let scene = lay_out(&run, &index, &view, &run.frame());
-    assert!(view.is_overview() && view.excerpt.events.len() == 13);
+    assert!(view.selection.plan.is_some() && view.selection.excerpt.events.len() == 13);
     let plot = scene.plot.expect("a diagram has a plot");
     assert!(
         scene
@@ -143,7 +136,7 @@ fn crowded_run() -> (Run, DiagramIndex) {
 fn a_crowded_figure_numbers_every_step() {
     let (run, index) = crowded_run();
     let view = page_view(&run, &index);
-    assert!(view.is_overview());
+    assert!(view.selection.plan.is_some());
     let scene = lay_out(&run, &index, &view, &run.frame());
     let mut texts = scene_texts(&scene).into_iter();
     for number in 1..=Story::of(&run).steps.len() {
@@ -164,6 +157,7 @@ fn a_bar_leaves_out_who_is_down_or_cut_off() {
             &[0, 1, 2, 3, 4][..],
             &[1, 2, 3, 4],
             &[1, 2, 3, 4],
+            &[0, 1],
             &[0, 2, 3, 4]
         ]
     );
@@ -339,17 +333,9 @@ fn each_address_has_a_band_on_which_even_an_instant_has_its_letter() {
             {"at_ms":1,"act":{"request":{"node":"C1","op":"write","args":{"key":"x","value":1}}}},
             {"at_ms":400,"act":{"request":{"node":"C1","op":"read","args":{"key":"y"}}}}]}"#,
     );
-    for may_skip in [true, false] {
-        let request = FigureRequest {
-            may_skip,
-            ..FigureRequest::story(FigureSize::Growing, None)
-        };
-        let view = fit_figure(
-            &run,
-            &index,
-            DiagramView::summary(&run, &index, Axis::Story),
-            request,
-        );
+    for detail in [DetailLevel::Automatic, DetailLevel::Summary] {
+        let request = FigureRequest::story(FigureSize::Growing, None);
+        let view = fit_figure(&run, &index, &choices(&run, &index, detail), request);
         let scene = lay_out(&run, &index, &view, &run.frame());
         assert_eq!(
             [track(&scene, "x"), track(&scene, "y")],

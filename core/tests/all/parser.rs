@@ -439,7 +439,7 @@ fn top_level_errors_give_their_path() {
     for (fields, expected) in [
         (
             r#""sede":1"#,
-            "$.sede: unknown key (valid keys: format, lab, title, seed, setup, network, until_ms, acts, steps, automatic_steps_from_ms, subtitle, leader_actions_at_ms, names, event_names, sentences, remarks, labels, script, mermaid, faulty_script)",
+            "$.sede: unknown key (valid keys: format, lab, title, seed, setup, network, until_ms, acts, steps, automatic_steps_from_ms, subtitle, leader_actions_at_ms, names, event_names, sentences, remarks, hidden, shown, labels, script, mermaid, faulty_script)",
         ),
         (
             r#""seed":-1"#,

@@ -11,6 +11,7 @@ use lightcone_core::scenario::Scenario;
 use lightcone_core::spec::Setup;
 use lightcone_core::trace::causality::happened_before;
 use lightcone_core::trace::{RecordId, RecordKind};
+use lightcone_diagram::Pointer;
 use lightcone_diagram::scene::{Scene, Shape};
 use lightcone_diagram::{DiagramIndex, DiagramView, FigurePreset, ResolvedSteps, lay_out};
 
@@ -128,9 +129,14 @@ fn the_note_names_what_is_hidden_and_every_event_shows_it() {
         let (run, index) = run_builtin_with_index(lab, id);
         let summary = page_scene(&run, &index, |_| {});
         assert!(
-            summary.note.hidden.iter().any(|plural| plural == hidden),
+            summary
+                .footer
+                .note
+                .hidden
+                .iter()
+                .any(|entry| entry.text.starts_with(&format!("{hidden} ("))),
             "{lab}: {:?}",
-            summary.note
+            summary.footer.note
         );
         let whole = DiagramView::whole(
             4_000.0,
@@ -140,7 +146,7 @@ fn the_note_names_what_is_hidden_and_every_event_shows_it() {
         );
         let all = lay_out(&run, &index, &whole, &run.frame());
         assert_eq!(
-            (all.note.hidden_text(), all.arrows.len() as u32),
+            (all.footer.note.hidden_text(), all.arrows.len() as u32),
             (None, run.trace().message_count()),
             "{lab}"
         );
@@ -166,7 +172,10 @@ fn a_selected_event_is_drawn_even_if_it_is_bookkeeping() {
                 &run,
                 &index,
                 &DiagramView {
-                    chosen: [Some(id), None],
+                    pointer: Pointer {
+                        chosen: [Some(id), None],
+                        ..Pointer::default()
+                    },
                     ..view.clone()
                 },
                 &frame,
@@ -227,8 +236,14 @@ fn a_group_shares_one_lane_until_it_is_expanded() {
     let grouped = page_scene(&run, &index, |_| {});
     assert_eq!(grouped.lanes[1..3], [grouped.lanes[0]; 2]);
     assert!(grouped.names[0].toggles_group && !is_between_servers(&grouped));
-    assert!(grouped.note.text().contains("traffic between servers"));
-    let expanded = page_scene(&run, &index, |view| view.expanded = vec![0]);
+    assert!(
+        grouped
+            .footer
+            .note
+            .text()
+            .contains("messages between servers")
+    );
+    let expanded = page_scene(&run, &index, |view| view.selection.lanes.joined.clear());
     assert_eq!(expanded.names.len(), grouped.names.len() + 2);
     assert!(is_between_servers(&expanded));
 }

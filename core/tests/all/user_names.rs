@@ -1,5 +1,6 @@
 //! The user's names appear wherever people read, and nowhere else.
 
+use crate::common::choices;
 use crate::common::{
     builtin_scenario, for_sampled_scenarios, preset_figure, scene_texts, trace_lines,
 };
@@ -9,8 +10,8 @@ use lightcone_core::scenario::Scenario;
 use lightcone_core::trace::Action;
 use lightcone_diagram::index::tooltips;
 use lightcone_diagram::{
-    Axis, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset, FigureRequest,
-    FigureSize, ResolvedSteps, fit_story_figure, lay_out,
+    DetailLevel, DiagramIndex, FigurePreset, FigureRequest, FigureSize, ResolvedSteps, fit_figure,
+    lay_out,
 };
 use lightcone_engine::story::Story;
 use lightcone_export::{csv, mermaid, plantuml, shiviz};
@@ -169,28 +170,18 @@ fn named_events_are_drawn_at_every_level_of_detail() {
             ..scenario
         });
         let index = DiagramIndex::of(&run);
-        for (level, folded) in [
-            (DetailLevel::Overview, true),
-            (DetailLevel::Summary, true),
-            (DetailLevel::Summary, false),
+        for level in [
+            DetailLevel::Overview,
+            DetailLevel::Summary,
+            DetailLevel::EveryEvent,
         ] {
-            let base = DiagramView {
-                folded,
-                ..DiagramView::summary(&run, &index, Axis::Story)
-            };
             let request = FigureRequest::story(FigureSize::Growing, None);
-            let view = fit_story_figure(
-                &run,
-                &index,
-                base,
-                request,
-                &DetailRequest::new(level, Vec::new()),
-            );
+            let view = fit_figure(&run, &index, &choices(&run, &index, level), request);
             let scene = lay_out(&run, &index, &view, &run.frame());
             let texts = scene_texts(&scene);
             assert!(
                 names.iter().all(|(_, name)| texts.contains(name)),
-                "{} {level:?} {folded}: {texts:?}",
+                "{} {level:?}: {texts:?}",
                 spec.id
             );
             assert!(!texts.contains(&"a1"));

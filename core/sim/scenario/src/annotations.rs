@@ -9,7 +9,7 @@ use crate::steps::read_nonempty_line;
 use crate::{Element, Remark, Replacements, Scenario, Step, Visibility, planned_action_json};
 use lightcone_base::json::{InputError, JsonObject, JsonValue, ObjectReader, millis_text, quote};
 use lightcone_base::sort::map_of;
-use lightcone_spec::{TIME_US_MAX, read_node};
+use lightcone_spec::{BuiltinScenario, TIME_US_MAX, read_node};
 use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 use xxhash_rust::xxh64::Xxh64;
@@ -174,6 +174,13 @@ impl Scenario {
     pub fn set_visibility(&mut self, visibility: &Visibility) {
         self.set_elements(HIDDEN, &visibility.hidden);
         self.set_elements(SHOWN, &visibility.shown);
+    }
+
+    /// Like [`Scenario::builtin`], whatever the user has hidden or shown.
+    pub fn example(&self) -> Option<&'static BuiltinScenario> {
+        let mut plain = self.clone();
+        plain.set_visibility(&Visibility::default());
+        plain.builtin()
     }
 
     fn set_elements(&mut self, key: &str, elements: &[Element]) {

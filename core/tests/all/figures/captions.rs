@@ -5,7 +5,8 @@ use crate::common::{assert_told_in_order, builtin_scenario, parse_scenario};
 use lightcone_core::engine::run;
 use lightcone_core::script::compile;
 use lightcone_core::spec::ClockLabels;
-use lightcone_diagram::{Axis, Caption, DiagramView, RunFigure, fit_figure};
+use lightcone_diagram::Choices;
+use lightcone_diagram::{Caption, RunFigure, fit_figure};
 use lightcone_export::picture::caption_words;
 
 fn caption(script: &str) -> String {
@@ -59,9 +60,9 @@ fn a_partition_names_only_the_processes_that_have_lanes() {
 #[test]
 fn the_sentences_beside_lamport_clocks_give_lamport_clocks() {
     let (run, index) = scripted("A: a, b send m1; B: c recv m1, d send m2; C: e recv m2");
-    let mut base = DiagramView::summary(&run, &index, Axis::Story);
+    let mut base = Choices::of(&run, &index);
     base.labels = ClockLabels::Lamport;
-    let view = fit_figure(&run, &index, base, HALF);
+    let view = fit_figure(&run, &index, &base, HALF);
     let caption = Caption::of(&run, None);
     let figure = RunFigure::new(&run, &index, &view, &run.frame(), Some(&caption));
     let words = all_words(&figure.scene);
@@ -76,20 +77,19 @@ fn the_sentences_beside_lamport_clocks_give_lamport_clocks() {
 }
 
 #[test]
-fn a_commit_is_told_by_the_lane_that_the_figure_has() {
+fn a_commit_is_told_by_the_lock_manager_unless_a_server_matters() {
     let two_clients = "client_A acquire a; client_B acquire b";
-    for (script, lane) in [
-        (two_clients.to_string(), "Lock manager"),
-        (format!("{two_clients}; crash client_B"), "Lock manager"),
-        (format!("{two_clients}; isolate client_B"), "Lock manager"),
+    for (script, subject) in [
+        (two_clients.to_string(), "The lock manager"),
+        (format!("{two_clients}; crash client_B"), "The lock manager"),
+        (format!("{two_clients}; isolate client_B"), "The lock manager"),
         (format!("{two_clients}; crash S1"), "S5"),
         ("client_A acquire a".into(), "S5"),
     ] {
         let script = format!("lab raft-lock; {script}").replace("; ", "\n");
-        let subject = lane.replace("Lock", "The lock");
         assert_told_in_order(&script, &[&format!("{subject} commits client_A's request")]);
         let figure = scene(&script, DOWN);
-        assert!(!heights(&figure, lane).is_empty(), "{script}");
+        assert!(!heights(&figure, "S5").is_empty(), "{script}");
     }
 }
 
@@ -98,7 +98,7 @@ fn simultaneous_requests_are_at_one_height_although_they_take_two_steps() {
     let (run, index) =
         scripted("lab total-order; P1 multicast a & P2 multicast b & P3 multicast c");
     let figure = super::paper::figure(&run, &index, DOWN);
-    assert!(!figure.text.steps[0].contains("P3 multicasts"));
+    assert!(!figure.text.steps[0].1.contains("P3 multicasts"));
     let mut arrows = figure.scene.arrows.clone();
     arrows.retain(|arrow| arrow.message < 6);
     let heights = Vec::from_iter(arrows.iter().map(|arrow| arrow.from.1));

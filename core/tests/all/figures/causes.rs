@@ -101,7 +101,7 @@ impl<'a> CauseCheck<'a> {
         let mut effects = Vec::from_iter(arrows.map(|arrow| (arrow.origin, arrow.origin)));
         let marks = self.scene.events.iter().filter(|event| !event.folded);
         effects.extend(marks.map(|event| (event.id, event.id)));
-        for event in self.view.excerpt.events.iter() {
+        for event in self.view.selection.excerpt.events.iter() {
             let Some(step) = self
                 .story
                 .step_at(event.id)
@@ -146,7 +146,11 @@ impl<'a> CauseCheck<'a> {
     }
 
     fn is_folded(&self, id: RecordId) -> bool {
-        self.view.mode.plan().is_some_and(|plan| plan.is_folded(id))
+        self.view
+            .selection
+            .plan
+            .as_ref()
+            .is_some_and(|plan| plan.is_folded(id))
     }
 
     /// Whether a received message is an arrow, or a lane, a bar, a fold or a box stands for it.

@@ -98,7 +98,7 @@ fn copies_are_drawn_when_they_happen() {
     let scene = scene(
         "lab queue; set replicas=3; p1 produce orders book; partition b2; p1 produce orders lamp; \
          heal; w1 consume orders; w2 consume orders",
-        PAGE,
+        DOWN,
     );
     let healed = bottom(&shaded_boxes(&scene)[0]);
     let stored = places(&scene, |text| text.contains("lamp: ready")).pop();
@@ -240,7 +240,7 @@ fn the_line_to_a_violation_starts_at_its_ring() {
         "lab raft-lock; set servers=3; break vote-not-persisted; hold; timeout S1; timeout S3; \
          S2 receive RequestVote from S1; S1 receive from S2; crash S2; restart S2; \
          S2 receive RequestVote from S3; S3 receive from S2",
-        PAGE,
+        DOWN,
     );
     let red = scene
         .items

@@ -9,9 +9,11 @@ use lightcone_core::engine::Run;
 use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::RecordKind;
 use lightcone_core::trace::hints::Hue;
+use lightcone_diagram::Choices;
+use lightcone_diagram::DetailLevel;
 use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Scene, Shape, ShapeOwner};
-use lightcone_diagram::{Axis, DiagramView, fit_figure, lay_out};
+use lightcone_diagram::{fit_figure, lay_out};
 use std::collections::BTreeSet;
 
 /// The different texts that `is_wanted` accepts, sorted.
@@ -77,15 +79,15 @@ fn the_parent_node_is_folded_and_every_event_shows_it() {
     );
     let text = all_words(&scene);
     assert!(
-        text.contains("connecting, creating the parent node, getChildren"),
+        text.contains("connecting (3), creating the parent node (4), getChildren (2)"),
         "{text}"
     );
 
-    let base = DiagramView {
-        folded: false,
-        ..DiagramView::summary(&run, &index, Axis::Story)
+    let base = Choices {
+        detail: DetailLevel::EveryEvent,
+        ..Choices::of(&run, &index)
     };
-    let view = fit_figure(&run, &index, base, RIGHT);
+    let view = fit_figure(&run, &index, &base, RIGHT);
     let every_event = lay_out(&run, &index, &view, &run.frame());
     let messages = drawn_messages(&run, &every_event);
     assert!(
@@ -95,17 +97,15 @@ fn the_parent_node_is_folded_and_every_event_shows_it() {
 }
 
 #[test]
-fn on_one_lane_a_redirect_and_the_first_election_are_left_out() {
-    let scene = scene(
+fn on_one_lane_a_redirect_is_left_out() {
+    let (run, index) = scripted(
         "lab raft-lock; set servers=3 clients=2; client_A acquire printer; \
-         client_B acquire printer; client_A release printer",
-        PAGE,
-    );
+         client_B acquire printer; client_A release printer",);
+    let choices = Choices { toggled_groups: vec![0], ..Choices::of(&run, &index) };
+    let view = fit_figure(&run, &index, &choices, PAGE);
+    let scene = lay_out(&run, &index, &view, &run.frame());
     let text = all_words(&scene);
-    assert!(
-        !text.contains("ask S") && !text.contains("election"),
-        "{text}"
-    );
+    assert!(!text.contains("ask S") && text.contains("redirects (2)"), "{text}");
     assert_eq!(heights(&scene, "acquire printer").len(), 2);
 }
 
@@ -129,7 +129,7 @@ fn a_delay_before_the_first_request_is_a_setting() {
         scripted("lab causal-multicast; delay P1->P3 70; P1 multicast q; wait 15; P2 multicast r");
     let figure = figure(&run, &index, PAGE);
     assert!(
-        figure.text.steps[0].contains("P1 multicasts q"),
+        figure.text.steps[0].1.contains("P1 multicasts q"),
         "{:?}",
         figure.text.steps
     );
@@ -308,11 +308,11 @@ fn nested_loops_do_not_touch() {
 #[test]
 fn a_delivery_repeats_no_clock() {
     let (run, index) = run_builtin_with_index("causal-multicast", "chain");
-    let base = DiagramView {
+    let base = Choices {
         labels: ClockLabels::Own,
-        ..DiagramView::summary(&run, &index, Axis::Story)
+        ..Choices::of(&run, &index)
     };
-    let view = fit_figure(&run, &index, base, RIGHT);
+    let view = fit_figure(&run, &index, &base, RIGHT);
     let scene = lay_out(&run, &index, &view, &run.frame());
     // Each of the four processes has each of the four clocks once.
     let clocks = places(&scene, |text| text.starts_with('('));

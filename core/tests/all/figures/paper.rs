@@ -1,17 +1,20 @@
 //! Figures for a page or a column choose their direction, fit, and have no defects.
 
+use lightcone_core::spec::ClockLabels;
 use super::causes::CauseCheck;
 use super::overlapping_runs::{LAB_IDS, overlapping_scenario_json};
+use crate::common::choices;
 use crate::common::{
     for_sampled_scenarios, run_builtin_with_index, run_with_index, scaled_cases, scene_texts,
 };
 use lightcone_core::engine::{Run, run};
 use lightcone_core::script::compile;
 use lightcone_core::trace::RecordKind;
+use lightcone_diagram::Choices;
 use lightcone_diagram::scene::{Scene, SceneItem, Shape, ShapeOwner};
 use lightcone_diagram::{
-    Axis, Caption, DetailLevel, DetailRequest, DiagramIndex, DiagramView, FigurePreset,
-    FigureRequest, FigureSize, Orientation, RunFigure, fit_figure, fit_story_figure,
+    Caption, DetailLevel, DiagramIndex, FigurePreset, FigureRequest, FigureSize, Orientation,
+    RunFigure, fit_figure,
 };
 use lightcone_engine::story::Story;
 
@@ -29,8 +32,12 @@ const STRAIGHT_PERCENT_MIN: usize = 95;
 
 /// Also checks that every effect in it has its causes.
 pub(super) fn figure(run: &Run, index: &DiagramIndex, request: FigureRequest) -> RunFigure {
-    let base = DiagramView::summary(run, index, Axis::Story);
-    let view = fit_figure(run, index, base, request);
+    let mut choices = Choices::of(run, index);
+    // These tests are about words and arrows. A protocol's own clocks have theirs.
+    if choices.labels == ClockLabels::Own {
+        choices.labels = ClockLabels::None;
+    }
+    let view = fit_figure(run, index, &choices, request);
     let caption = request.has_caption.then(|| Caption::of(run, None));
     let figure = RunFigure::new(run, index, &view, &run.frame(), caption.as_ref());
     let missing = CauseCheck::new(run, index, &view, &figure.scene).missing_causes();
@@ -126,7 +133,14 @@ fn overlapping_runs_fit_a_page_with_straight_arrows() {
             if Story::of(&run).steps.len() <= STEPS_MAX {
                 judged += 1;
                 let height = height_mm(&figure.scene);
-                one_page += usize::from(height <= 240.01);
+                // A figure gives up no arrow to fit. The user can ask for that.
+                let fits_with_bars = || {
+                    let choices = choices(&run, &index, DetailLevel::Overview);
+                    let view = fit_figure(&run, &index, &choices, PAGE);
+                    let caption = Caption::of(&run, None);
+                    RunFigure::new(&run, &index, &view, &run.frame(), Some(&caption)).fits_page()
+                };
+                one_page += usize::from(height <= 240.01 || fits_with_bars());
                 if defects.total() > 0 || height > 480.0 {
                     faulty.push(format!("{name}: {height:.0} mm, {defects:?}"));
                 }
@@ -193,7 +207,7 @@ fn built_in_scenarios_have_their_causes_and_all_their_steps() {
             let told = figure(run, index, request).text.steps;
             for step in run.scenario().effective_steps() {
                 assert!(
-                    told.iter().any(|text| text.ends_with(&step.says)),
+                    told.iter().any(|(_, text)| text.ends_with(&step.says)),
                     "{name}: {}",
                     step.says
                 );
@@ -265,13 +279,12 @@ fn a_longer_run_goes_down_the_page_with_all_its_sentences() {
 #[test]
 fn a_server_that_only_takes_part_in_bars_keeps_its_lane() {
     let (run, index) = run_builtin_with_index("raft-lock", "leader-crash");
-    let base = DiagramView::summary(&run, &index, Axis::Story);
     let request = FigureRequest {
         orientation: Some(Orientation::Down),
         ..PAGE
     };
-    let bars = DetailRequest::new(DetailLevel::Overview, Vec::new());
-    let view = fit_story_figure(&run, &index, base, request, &bars);
+    let bars = choices(&run, &index, DetailLevel::Overview);
+    let view = fit_figure(&run, &index, &bars, request);
     let scene = RunFigure::new(&run, &index, &view, &run.frame(), None).scene;
     assert!(!scene.ballots.is_empty());
     assert_eq!(

@@ -2,21 +2,17 @@
 
 use super::causes::CauseCheck;
 use super::overlapping_runs::{LAB_IDS, overlapping_scenario_json};
-use super::paper::PAGE;
 use crate::common::{
     framed_view, run_builtin_with_index, run_with_index, scaled_cases, scene_texts,
 };
 use lightcone_core::engine::Run;
 use lightcone_core::labs::LABS;
-use lightcone_core::trace::{MessageId, RecordId};
+use lightcone_core::trace::RecordId;
 use lightcone_diagram::scene::{Scene, Shape, ShapeOwner};
-use lightcone_diagram::{
-    Axis, Defects, DiagramIndex, DiagramView, FigureRequest, Framing, Orientation, ResolvedSteps,
-    Rows, fit_figure, lay_out,
-};
+use lightcone_diagram::{Choices, plan_run};
+use lightcone_diagram::{Defects, DiagramIndex, DiagramView, Rows, lay_out};
 use lightcone_engine::story::Story;
 use lightcone_test_support::LAPTOP_DIAGRAM_SIZES;
-use std::collections::BTreeSet;
 
 /// A run with more steps is too long for one screen.
 const STEPS_MAX: usize = 20;
@@ -28,27 +24,11 @@ const ROWS_WIDTH_SHARE: f32 = 0.74;
 /// The share of prepared runs that may have a bar other than a pre-vote's.
 const BARS_PERCENT_MAX: usize = 5;
 
-fn rows(run: &Run, index: &DiagramIndex, width: f32) -> Option<Rows> {
-    let base = DiagramView {
-        width: ROWS_WIDTH_SHARE * width,
-        ..DiagramView::summary(run, index, Axis::Story)
-    };
-    Rows::fit(run, index, base, &Story::of(run).into(), true)
-}
-
-fn fits_one_row(run: &Run, index: &DiagramIndex) -> bool {
-    let story = Story::of(run);
-    let mut view = DiagramView {
-        width: LAPTOP_DIAGRAM_SIZES[0].0,
-        ..DiagramView::summary(run, index, Axis::Story)
-    };
-    view.excerpt.events = ResolvedSteps::with_story(run, &story).events;
-    Framing::is_clean_row(run, index, view, &story.into())
-}
-
 /// One row if that is clean, and otherwise the rows. Also checks that every effect has its causes.
 fn screen(run: &Run, index: &DiagramIndex, (width, height): (f32, f32)) -> Scene {
-    let rows = (!fits_one_row(run, index)).then(|| rows(run, index, width));
+    let selection = plan_run(run, index, &Choices::of(run, index));
+    let rows = (selection.wants_rows)
+        .then(|| Rows::fit(run, index, selection, ROWS_WIDTH_SHARE * width, true));
     let view = match rows.flatten() {
         Some(rows) => rows.view().clone(),
         None => DiagramView {
@@ -79,14 +59,6 @@ fn bars(scene: &Scene) -> Vec<RecordId> {
     };
     let ids = scene.ballots.iter().map(|&(_, id)| id);
     ids.filter(|&id| dots(id) > 1).collect()
-}
-
-fn drawn(scene: &Scene) -> (BTreeSet<RecordId>, BTreeSet<MessageId>) {
-    let marks = scene.events.iter().filter(|event| !event.folded);
-    (
-        marks.map(|event| event.id).collect(),
-        scene.arrows.iter().map(|arrow| arrow.message).collect(),
-    )
 }
 
 fn assert_mostly_clear(runs: impl Iterator<Item = (String, Run, DiagramIndex)>, percent: usize) {
@@ -156,52 +128,6 @@ fn few_built_in_scenarios_have_a_bar_on_a_laptop() {
         100 * with_bars.len() <= BARS_PERCENT_MAX * count,
         "of {count}: {with_bars:#?}"
     );
-}
-
-#[test]
-fn the_rows_draw_the_events_and_messages_of_the_export() {
-    let endless_page = FigureRequest {
-        orientation: Some(Orientation::Down),
-        height_max_mm: f32::INFINITY,
-        ..PAGE
-    };
-    let mut same_as_page = 0;
-    let mut count = 0;
-    for seed in 0..scaled_cases(10).max(2) {
-        for lab in LAB_IDS {
-            let (run, index) = run_with_index(&overlapping_scenario_json(lab, seed));
-            let rows = rows(&run, &index, LAPTOP_DIAGRAM_SIZES[0].0).expect("the run has rows");
-            let export = |request| {
-                let base = DiagramView::summary(&run, &index, Axis::Story);
-                let view = fit_figure(&run, &index, base, request);
-                assert_eq!(
-                    view.excerpt.events,
-                    rows.view().excerpt.events,
-                    "{lab}, seed {seed}"
-                );
-                drawn(&lay_out(&run, &index, &view, &run.frame()))
-            };
-            assert_eq!(
-                drawn(rows.scene()),
-                export(endless_page),
-                "{lab}, seed {seed}"
-            );
-
-            // A page break may force a figure to leave something out, but never to add a message.
-            let page = export(FigureRequest {
-                height_max_mm: PAGE.height_max_mm,
-                ..endless_page
-            });
-            assert!(
-                page.1.is_subset(&drawn(rows.scene()).1),
-                "{lab}, seed {seed}: {:?}",
-                page.1.difference(&drawn(rows.scene()).1)
-            );
-            same_as_page += usize::from(page.1 == drawn(rows.scene()).1);
-            count += 1;
-        }
-    }
-    assert!(2 * same_as_page >= count, "{same_as_page} of {count}");
 }
 
 #[test]

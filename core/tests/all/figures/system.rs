@@ -4,7 +4,9 @@
 use super::effects::scripted;
 use super::overlapping_runs::{LAB_IDS, overlapping_scenario_json};
 use super::views::{assert_legible, texts, words};
+use crate::common::choices;
 use crate::common::{parse_scenario, run_builtin_with_index, run_with_index};
+use lightcone_diagram::DetailLevel;
 use lightcone_diagram::DiagramIndex;
 use lightcone_diagram::scene::geometry::{centre, distance, distance_to_segment, lerp};
 use lightcone_diagram::scene::theme::ColourRole;
@@ -408,7 +410,12 @@ fn before_it_starts_a_process_shows_its_role_and_has_not_crashed() {
 #[test]
 fn on_slides_it_takes_the_place_of_the_diagram() {
     let (run, index) = run_builtin_with_index("raft-lock", "minority-leader");
-    let slides = lay_out_slides(ViewSource::of(&run, &index), &ViewId::System, None).unwrap();
+    let slides = lay_out_slides(
+        ViewSource::of(&run, &index),
+        &ViewId::System,
+        &choices(&run, &index, DetailLevel::EveryEvent),
+    )
+    .unwrap();
     let counts = |word: &str| {
         let count = |slide: &Slide| {
             words(&slide.scene.items)

@@ -1,3 +1,4 @@
+use crate::common::choices;
 use lightcone_diagram::scene::font::text_width;
 use lightcone_diagram::scene::{Point, Rect, SceneItem, Shape, TextAnchor};
 use lightcone_diagram::{DetailLevel, DiagramIndex};
@@ -207,12 +208,17 @@ fn slides_keep_their_lanes_in_place_and_reveal_nothing_early() {
     let run = play("raft-lock", "figure-8");
     let index = DiagramIndex::of(&run);
     for detail in [
-        Some(DetailLevel::Overview),
-        Some(DetailLevel::Summary),
-        None,
+        DetailLevel::Overview,
+        DetailLevel::Summary,
+        DetailLevel::EveryEvent,
     ] {
         let logs = ViewId::own(run.scenario().lab, "Logs");
-        let slides = lay_out_slides(ViewSource::of(&run, &index), &logs, detail).unwrap();
+        let slides = lay_out_slides(
+            ViewSource::of(&run, &index),
+            &logs,
+            &choices(&run, &index, detail),
+        )
+        .unwrap();
         assert_eq!(slides.len(), 4);
         let lanes = |page: usize| {
             Vec::from_iter(
@@ -245,9 +251,14 @@ fn each_slide_of_a_long_deck_draws_its_own_step() {
     let run =
         crate::sentences::run_script(&format!("lab vector-clocks\n{}", String::from_iter(lines)));
     let index = DiagramIndex::of(&run);
-    let detail = Some(DetailLevel::Automatic);
+    let detail = DetailLevel::Automatic;
     let view = ViewId::ClockTable;
-    let slides = lay_out_slides(ViewSource::of(&run, &index), &view, detail).unwrap();
+    let slides = lay_out_slides(
+        ViewSource::of(&run, &index),
+        &view,
+        &choices(&run, &index, detail),
+    )
+    .unwrap();
     assert_eq!(slides.len(), 60);
     for (page, slide) in slides.iter().enumerate() {
         let words = words(&slide.scene.items);
@@ -265,7 +276,12 @@ fn a_slide_abridges_long_lists_and_keeps_every_process() {
     let run = crate::sentences::run_script(&script);
     let index = DiagramIndex::of(&run);
     let view = ViewId::own(run.scenario().lab, "Deliveries");
-    let slides = lay_out_slides(ViewSource::of(&run, &index), &view, None).unwrap();
+    let slides = lay_out_slides(
+        ViewSource::of(&run, &index),
+        &view,
+        &choices(&run, &index, DetailLevel::EveryEvent),
+    )
+    .unwrap();
 
     let words = words(&slides[39].scene.items).join(" ");
     let latest = Vec::from_iter((27..40).map(|i| format!("m{i}"))).join(" ");

@@ -92,7 +92,7 @@ fn the_legend_has_the_states_of_both_runs() {
     let moesi = CompareTarget::Setting("protocol", "\"moesi\"".into());
     tab.run(BranchCommand::CompareWithNew(moesi).into());
     tab.go_to_end();
-    let symbols = tab.page.canvases.footer().symbols;
+    let symbols = tab.page.canvases.footer().legend;
     assert!(symbols.iter().any(|(_, meaning)| *meaning == "Owned"));
 }
 

@@ -6,8 +6,8 @@ use crate::helpers::{pause_at_ms, view_table};
 use crate::overlaps::{bounding_box, find_overlaps, text_boxes};
 use crate::tab::Tab;
 use lightcone_core::labs::LABS;
-use lightcone_core::spec::ClockLabels;
 use lightcone_core::trace::hints::Hue;
+use lightcone_diagram::Choices;
 use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Rect, Scene, SceneItem, Shape, ShapeOwner};
 use lightcone_diagram::{Axis, DetailLevel};
@@ -241,18 +241,16 @@ fn report_figures_are_legible() {
     let mut flaws = Vec::new();
     let whole = Some(session.run().trace().ids());
     for detail in [
-        None,
-        Some(DetailLevel::Summary),
-        Some(DetailLevel::Overview),
+        DetailLevel::EveryEvent,
+        DetailLevel::Summary,
+        DetailLevel::Overview,
     ] {
         for range in [None, whole.clone()] {
-            let report = ReportFigures::at_detail(
-                session.run(),
-                Axis::Story,
-                ClockLabels::None,
-                range,
+            let choices = Choices {
                 detail,
-            );
+                ..session.choices()
+            };
+            let report = ReportFigures::of(session.run(), Axis::Story, choices, range, &[]);
             for (i, figure) in report.figures.iter().enumerate() {
                 let overlaps = find_overlaps(figure).into_iter();
                 flaws.extend(overlaps.map(|flaw| format!("page {i}, {detail:?}: {flaw}")));

@@ -39,6 +39,7 @@ mod loads;
 mod menus;
 mod navigation;
 mod network_faults;
+mod one_drawing;
 mod opening_scripts;
 mod ordering;
 mod outgoing;

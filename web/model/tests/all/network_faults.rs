@@ -138,7 +138,7 @@ fn a_lost_message_appears_in_the_legend_and_the_event_table() {
         tab.page
             .canvases
             .footer()
-            .symbols
+            .legend
             .iter()
             .any(|(_, name)| name.eq_ignore_ascii_case("lost"))
     };

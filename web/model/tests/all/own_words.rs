@@ -88,7 +88,8 @@ fn a_range_ends_with_the_last_step_that_the_run_has() {
         steps: (2, u32::MAX),
         ..first_step()
     };
-    assert_eq!(picture(&tab, rest).figure.text.steps, sentences(&tab)[1..]);
+    let numbered = Vec::from_iter((1..).zip(sentences(&tab)));
+    assert_eq!(picture(&tab, rest).figure.text.steps, numbered[1..]);
 }
 
 #[test]

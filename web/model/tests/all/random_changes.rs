@@ -87,7 +87,7 @@ fn pick<T>(rng: &mut Rng, mut items: Vec<T>) -> Option<T> {
 }
 
 /// Clicks a request, a fault or an arrow, at the end or at some earlier time.
-fn act(tab: &mut Tab, rng: &mut Rng) {
+pub(crate) fn act(tab: &mut Tab, rng: &mut Rng) {
     let choice = rng.range(0, 5);
     if choice == 0 {
         let session = tab.session();

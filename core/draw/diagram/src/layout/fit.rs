@@ -267,8 +267,11 @@ impl<'a> Fitter<'a> {
     fn keeps_axis(&self) -> bool {
         let selection = &self.view.selection;
         let is_slide = self.request.size == FigureSize::Preset(FigurePreset::Slide);
-        self.request.orientation.is_none()
-            && (!selection.wants_rows || (is_slide && !selection.is_tangled && self.fits()))
+        match self.request.orientation {
+ Some(_) => false,
+ None if is_slide && selection.folded && self.is_story() => !(selection.wants_rows && selection.is_tangled) && self.fits(),
+ None => !selection.wants_rows,
+}
     }
 
     /// The drawing in one row of the story axis, if all its words have room there.

@@ -138,10 +138,14 @@ impl Drawing<'_> {
         remarks
     }
 
-    /// A layout's remarks, with the list of what is hidden.
-    pub(crate) fn note(&self, remarks: Vec<String>) -> DiagramNote {
-        let entry = |Omission { text, elements }| HiddenEntry { text, elements };
-        let hidden = Vec::from_iter(self.omissions().into_iter().map(entry));
+    /// A layout's remarks, with the list of what is hidden. The reader of a figure misses hidden
+    /// events only if they make the simulator's clocks jump.
+    pub(crate) fn note(&self, remarks: Vec<String>, is_figure: bool) -> DiagramNote {
+        let counts_events = !matches!(self.selection.labels, ClockLabels::None | ClockLabels::Own);
+        let mut omissions = self.omissions();
+        omissions.retain(|omission| !omission.is_of_events || counts_events || !is_figure);
+        let entry = |Omission { text, elements, .. }| HiddenEntry { text, elements };
+        let hidden = omissions.into_iter().map(entry).collect();
         DiagramNote { remarks, hidden }
     }
 }

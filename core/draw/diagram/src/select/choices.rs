@@ -92,7 +92,7 @@ impl Choices {
 /// The lab's clocks. A lesson makes its point with labels instead, unless clocks are its subject.
 pub fn default_clocks(run: &Run, index: &DiagramIndex) -> ClockLabels {
     let is_lesson = || {
-        let builtin = run.scenario().builtin();
+        let builtin = run.scenario().example();
         builtin.is_some_and(BuiltinScenario::is_lesson)
     };
     let has_labels = index.hints.is_from_lab() && !index.hints.run.features_clocks;

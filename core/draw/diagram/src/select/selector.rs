@@ -255,6 +255,15 @@ impl<'a> Selector<'a> {
     fn open_steps(&self) -> Vec<usize> {
         let step = |&id: &RecordId| self.story.step_at(id);
         let mut open: Vec<usize> = self.choices.open.iter().filter_map(step).collect();
+        // A sentence for a part of a repetition needs its events.
+        let events = self.base.excerpt.events.iter().filter(|event| event.is_automatic());
+        let is_inside = |&(position, id): &(usize, RecordId)| {
+            let step = &self.story.steps[position];
+            step.is_folded && step.first != id
+        };
+        let placed = events.filter_map(|event| Some((step(&event.id)?, event.id)));
+        open.extend(placed.filter(is_inside).map(|(position, _)| position));
+
         let trace = self.run.trace();
         for period in self.run.scenario().setup.hold_periods() {
             let held = trace.first_at(period.from_us)
@@ -271,17 +280,23 @@ impl<'a> Selector<'a> {
 
     /// Whether a group's `members` get lanes of their own.
     ///
-    /// Those that the lab is about have them, unless an author tells a story of competing clients or
+    /// Those that the lab is about have them, unless an example tells a story of competing clients or
     /// the user wants an overview. Others get them if the scenario says so, an author names one, or
     /// an episode is about them.
     fn needs_lanes(&self, members: &[NodeId]) -> bool {
         let is_subject = self.index.hints.groups_are_subject;
         let is_overview = self.choices.detail == DetailLevel::Overview;
+        // Only rows have a place for what happens within their shared lane.
+        let has_axis = matches!(self.choices.detail, DetailLevel::Summary | DetailLevel::EveryEvent);
+        if is_subject && (has_axis || self.index.filter().is_some()) {
+            return true;
+        }
         if let Some(kept) = self.choices.kept_lanes.as_ref().filter(|_| !is_overview) {
             let is_expanded = members.iter().any(|member| kept.expanded.contains(member));
             return is_expanded || needs_own_lanes(self.run, members, 0);
         }
-        if is_subject && !is_overview && !self.is_authored() {
+        let is_example = self.is_authored() || self.run.scenario().example().is_some();
+        if is_subject && !is_overview && !is_example {
             return true;
         }
 

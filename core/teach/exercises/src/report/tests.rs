@@ -1,6 +1,7 @@
 use super::*;
 use lightcone_diagram::scene::{Scene, Shape};
 use lightcone_diagram::{Axis, DetailLevel};
+use lightcone_diagram::{Choices, DiagramIndex};
 use lightcone_labs::{LABS, parse};
 use lightcone_spec::ClockLabels;
 
@@ -18,10 +19,23 @@ fn texts(drawing: &ReportFigures) -> Vec<&str> {
         .collect()
 }
 
+fn choices(run: &Run, labels: ClockLabels) -> Choices {
+    Choices {
+        labels,
+        ..Choices::of(run, &DiagramIndex::of(run))
+    }
+}
+
 #[test]
 fn every_event_in_the_table_is_named_in_a_figure() {
     for run in (0..LABS.len()).map(first_run) {
-        let figures = ReportFigures::of(&run, Axis::Story, ClockLabels::Lamport, None);
+        let figures = ReportFigures::of(
+            &run,
+            Axis::Story,
+            choices(&run, ClockLabels::Lamport),
+            None,
+            &[],
+        );
         let table = Report {
             run: &run,
             drawing: &figures,
@@ -45,12 +59,11 @@ fn without_clocks_a_figure_names_only_the_events_of_the_questions() {
     let intro = parse(&spec.scenario("intro").expect("a scenario").json()).expect("valid");
     let run = lightcone_engine::run(intro);
     let questions = [["C1.1".to_string(), "C2.1".to_string()]];
-    let drawing = ReportFigures::for_questions(
+    let drawing = ReportFigures::of(
         &run,
         Axis::Story,
-        ClockLabels::None,
+        choices(&run, ClockLabels::None),
         None,
-        Some(DetailLevel::Automatic),
         &questions,
     );
     let mut names = texts(&drawing);
@@ -62,7 +75,13 @@ fn without_clocks_a_figure_names_only_the_events_of_the_questions() {
 #[test]
 fn the_textbook_run_is_one_figure_and_its_questions_get_reasons() {
     let run = first_run(0);
-    let figures = ReportFigures::of(&run, Axis::Time, ClockLabels::Vector, None);
+    let figures = ReportFigures::of(
+        &run,
+        Axis::Time,
+        choices(&run, ClockLabels::Vector),
+        None,
+        &[],
+    );
     assert_eq!((figures.figures.len(), figures.events.len()), (1, 14));
     let has = |wanted: &str| texts(&figures).concat().contains(wanted);
     assert!(has("c2") && has("(2,3,2)") && has("Send") && !has("Request"));
@@ -124,7 +143,13 @@ fn a_report_on_mesi_has_all_accesses_and_no_clocks() {
         parse(&spec.scenario("intro").expect("a scenario").json()).expect("valid"),
     );
     run.seek(10);
-    let figures = ReportFigures::of(&run, Axis::Story, ClockLabels::None, None);
+    let figures = ReportFigures::of(
+        &run,
+        Axis::Story,
+        choices(&run, ClockLabels::None),
+        None,
+        &[],
+    );
     let report = Report {
         run: &run,
         drawing: &figures,
@@ -170,11 +195,17 @@ fn figures_follow_the_level_of_detail_and_have_the_sentences() {
         parse(&spec.scenario("first-election").expect("a scenario").json()).expect("valid"),
     );
     let [overview, summary, all] = [
-        Some(DetailLevel::Overview),
-        Some(DetailLevel::Summary),
-        None,
+        DetailLevel::Overview,
+        DetailLevel::Summary,
+        DetailLevel::EveryEvent,
     ]
-    .map(|detail| ReportFigures::at_detail(&run, Axis::Story, ClockLabels::None, None, detail));
+    .map(|detail| {
+        let choices = Choices {
+            detail,
+            ..choices(&run, ClockLabels::None)
+        };
+        ReportFigures::of(&run, Axis::Story, choices, None, &[])
+    });
     assert!(
         overview.events.len() < summary.events.len() && summary.events.len() < all.events.len()
     );
@@ -229,7 +260,13 @@ fn a_report_lists_concurrent_events_and_judges_cuts() {
 #[test]
 fn several_sections_are_numbered_and_have_their_own_files() {
     let run = first_run(0);
-    let drawing = ReportFigures::of(&run, Axis::Story, ClockLabels::None, None);
+    let drawing = ReportFigures::of(
+        &run,
+        Axis::Story,
+        choices(&run, ClockLabels::None),
+        None,
+        &[],
+    );
     let report = Report {
         run: &run,
         drawing: &drawing,

@@ -106,7 +106,10 @@ fn selecting_an_explained_event_brings_its_arrows_into_view() {
         };
         s.view.viewport.set_window((-2_000.0, -1_000.0));
         s.viewer().select_event(Some(explanation.event));
-        assert_eq!(s.diagram_view(800.0, 300.0).evidence, explanation.arrows);
+        assert_eq!(
+            s.diagram_view(800.0, 300.0).pointer.evidence,
+            explanation.arrows
+        );
         for id in explanation
             .arrows
             .iter()
@@ -126,7 +129,7 @@ fn selecting_an_explained_event_brings_its_arrows_into_view() {
         assert!(s.view.pinned_explanation(&s.document).is_some());
         s.viewer().step(false);
         assert!(
-            s.diagram_view(800.0, 300.0).evidence.is_empty(),
+            s.diagram_view(800.0, 300.0).pointer.evidence.is_empty(),
             "it lapses when the cursor moves"
         );
         explained += 1;

@@ -49,7 +49,10 @@ fn view_settings_round_trip_and_invalid_ones_change_nothing() {
     assert_ne!(other.view_settings(), settings);
     assert_eq!(other.viewer().apply_view_settings(&settings), None);
     assert_eq!(other.view_settings(), settings);
-    assert_eq!(other.diagram_view(100.0, 100.0).order, [2, 0, 1]);
+    assert_eq!(
+        other.diagram_view(100.0, 100.0).selection.lanes.order,
+        [2, 0, 1]
+    );
     let nonsense = [
         ("l", "x"),
         ("a", "y"),

@@ -68,14 +68,20 @@ impl Session {
                 view.mode = Mode::Timeline(Vec::new());
             }
         }
-        if self.view.is_story_current(&self.document) && self.document.comparison().is_none() {
-            add_steps(self, &mut view);
-        }
+        view = self.with_steps(view);
         self.add_explanation(&mut view.pointer);
 
         if let Some(search) = &self.view.search {
             let (first, end) = diagram::visible_records(self.run().trace(), self.index(), &view);
             view.pointer.hits = search.results().hits_between(first, end).to_vec();
+        }
+        view
+    }
+
+    /// Gives a view the steps in its range.
+    pub fn with_steps(&self, mut view: DiagramView) -> DiagramView {
+        if self.view.is_story_current(&self.document) && self.document.comparison().is_none() {
+            add_steps(self, &mut view);
         }
         view
     }
@@ -102,13 +108,8 @@ impl Session {
 
     /// All lanes in display order.
     pub fn lanes(&self) -> Vec<NodeId> {
-        let order = match (
-            self.view.lane_settings.order(),
-            self.view.planned(&self.document),
-        ) {
-            ([], Some(planned)) => &planned.lanes.order,
-            (own, _) => own,
-        };
+        let planned = self.current_plan().map(|selection| &selection.lanes.order[..]);
+ let order = planned.unwrap_or(self.view.lane_settings.order());
         self.index().lane_order(self.run().names().len(), order)
     }
 
@@ -209,7 +210,7 @@ fn add_steps(s: &Session, view: &mut DiagramView) {
     }
     view.selection.excerpt.numbered = true;
 
-    if let Some(planned) = s.view.planned(&s.document) {
+    if let Some(planned) = s.current_plan() {
         let told = &planned.told[planned.told.partition_point(|id| *id < records.start)..];
         let count = told.partition_point(|id| *id < records.end) + LATER_TOLD_MAX;
         view.selection.told = told[..count.min(told.len())].to_vec();
@@ -221,7 +222,9 @@ impl Viewer<'_> {
     /// mention it.
     pub(crate) fn set_lane_order(&mut self, order: Vec<NodeId>) {
         self.view_mut().lane_settings.set_order(Vec::new());
-        if order != self.lanes() {
+        // The rows may have an order of their own.
+        let is_default = !self.shows_rows() && order == self.index().lane_order(order.len(), &[]);
+        if !is_default {
             self.view_mut().lane_settings.set_order(order);
         }
     }

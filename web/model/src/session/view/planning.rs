@@ -101,10 +101,16 @@ impl Session {
 
     /// The selection without its steps, which a frame adds as far as they are in view.
     pub(super) fn selection_for_frame(&self) -> Selection {
-        match self.view.planned(&self.document) {
+        match self.current_plan() {
             Some(selection) => selection.without_steps(),
             None => unplanned(self, &self.choices()),
         }
+    }
+
+    /// The selection, unless the run or the choices have changed since it was planned.
+    pub(super) fn current_plan(&self) -> Option<&Selection> {
+        let is_chosen = self.view.plan.as_ref()?.key.choices == self.choices();
+        self.view.planned(&self.document).filter(|_| is_chosen)
     }
 }
 

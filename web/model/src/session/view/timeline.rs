@@ -36,6 +36,7 @@ impl Session {
     /// Adds only the steps in view, so that a frame costs the same however long the run is.
     pub(super) fn add_steps_to_timeline(&self, view: &mut DiagramView, records: Range<RecordId>) {
         let mut headings = Vec::new();
+        view.selection.excerpt.events.clear();
         for step in self.view.story.numbered_steps_among(records) {
             view.selection
                 .excerpt

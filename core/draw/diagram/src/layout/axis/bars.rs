@@ -7,6 +7,7 @@ use crate::scene::{Rect, Shape, ShapeOwner};
 
 /// The distance between a fold's column and the marks beside it.
 const FOLD_MARGIN_PX: f32 = 8.0;
+const NAMED_FOLD_PX_MIN: f32 = 70.0;
 const LINE_PX: f32 = 15.0;
 
 impl RunRow<'_> {
@@ -68,6 +69,10 @@ impl RunRow<'_> {
             self.painter.draw_fold(column);
             self.painter.placer.reserve(column);
 
+            // The edge of the picture may leave only a sliver.
+            if column.w < NAMED_FOLD_PX_MIN {
+                continue;
+            }
             let font = Font::SMALL.bold().in_ink(ColourRole::Muted).with_halo();
             let lines = font.wrap(&heading, column.w);
             let top = column.y + (column.h - LINE_PX * lines.len() as f32) / 2.0;

@@ -61,6 +61,6 @@ impl RunRow<'_> {
         }
         remarks.extend(self.drawing.remarks_on_marks(self.painter.scene.clockless));
 
-        self.painter.scene.footer.note = self.drawing.note(remarks);
+        self.painter.scene.footer.note = self.drawing.note(remarks, self.view.footer);
     }
 }

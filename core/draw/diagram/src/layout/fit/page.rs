@@ -108,7 +108,7 @@ impl Fitter<'_> {
         let mut too_tall = None;
         for omits_sentences in omissions {
             let row = self.one_row(omits_sentences);
-            if let Some(row) = row.as_ref().filter(|row| row.is_clean()) {
+            if let Some(row) = row.as_ref().filter(|row| row.is_tidy()) {
                 return Some(row.view.clone());
             }
             let vertical = self.vertical(omits_sentences)?;
@@ -227,12 +227,12 @@ impl Fitter<'_> {
 
         let best = self.finish(base.clone())?;
         let is_whole_page = self.height_max_mm() >= FigureRequest::PAGE_HEIGHT_MM;
-        if !is_whole_page || self.height_max_mm().is_infinite() || !best.fits || best.is_passable()
+        if !is_whole_page || self.height_max_mm().is_infinite() || best.is_passable()
         {
             return Some(best);
         }
 
-        // Another page is better than a full one that misleads, or lacks several words.
+        // More pages are better than a full one that misleads, or lacks several words.
         let roomy = ROOMY_STYLES
             .into_iter()
             .filter_map(|style| self.repaired(with_style(&base, style), f32::MAX))

@@ -64,7 +64,7 @@ pub(super) fn draw(
             artist.locate_step(step.event, step.number_at);
         }
     }
-    artist.describe();
+    artist.describe(lettering == StepLettering::Drawn);
 
     let mut scene = artist.painter.finish();
     scene.orientation = Orientation::Down;
@@ -570,7 +570,7 @@ impl<'a> Artist<'a> {
     }
 
     /// Sets the legend and the note.
-    fn describe(&mut self) {
+    fn describe(&mut self, is_figure: bool) {
         let VerticalLayout { graph, drawing, .. } = self.layout;
         let marks = drawing.marks.iter().filter(|mark| mark.bar.is_none());
         let lines = Vec::from_iter(graph.links.iter().map(|link| link.line.clone()));
@@ -600,6 +600,6 @@ impl<'a> Artist<'a> {
             remarks.push(format!("The rule “{name}” is violated in the end."));
         }
         remarks.extend(drawing.remarks_on_marks(self.labels.missing_clocks));
-        self.painter.scene.footer.note = drawing.note(remarks);
+        self.painter.scene.footer.note = drawing.note(remarks, is_figure);
     }
 }

@@ -18,7 +18,7 @@ use crate::select::pointer::CutLine;
 use lightcone_engine::story::Story;
 use lightcone_trace::hints::{BandHint, BandShape, Hue};
 use lightcone_trace::{DropReason, MessageId, NodeId, RecordId, RecordKind, drop_reason};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -175,7 +175,7 @@ impl Graph {
             story: &story,
             style,
             is_printed: view.millimetres.is_some(),
-            crosses: BTreeSet::new(),
+            crosses: BTreeMap::new(),
             drawing,
             columns,
             rows,
@@ -251,8 +251,8 @@ struct GraphBuilder<'a> {
     story: &'a Story,
     style: Style,
     is_printed: bool,
-    /// The tails of the lost arrows so far, each with the bits of its cross's position.
-    crosses: BTreeSet<(usize, u32)>,
+    /// The crosses so far, by the tail of their arrow and the bits of their position.
+    crosses: BTreeMap<(usize, u32), usize>,
     bufferings: BTreeMap<(RecordId, NodeId), RecordId>,
     graph: Graph,
     by_key: BTreeMap<NodeKey, usize>,
@@ -531,14 +531,21 @@ impl GraphBuilder<'_> {
             _ => {}
         }
 
-        // The copies of a multicast that end at one edge of a partition all look the same.
-        let is_new = self.crosses.insert((tail, x.to_bits()));
-        if is_new || self.is_cited(loss) {
-            let cross = Some(Footprint::disc((x, 0.0), CROSS_RADIUS));
-            let head = self.add_node(key, NodeKind::Cross, x, lanes, cross);
-            line.end = ArrowEnd::Lost;
-            self.add_link(Link { tail, head, line });
-        }
+        // The copies of a multicast that end at one edge of a partition share a line and a cross.
+        let place = (tail, x.to_bits());
+        let head = match self.crosses.get(&place) {
+            Some(&shared) if !self.is_cited(loss) => {
+                line.wordings.clear();
+                shared
+            }
+            _ => {
+                let cross = Some(Footprint::disc((x, 0.0), CROSS_RADIUS));
+                self.add_node(key, NodeKind::Cross, x, lanes, cross)
+            }
+        };
+        self.crosses.entry(place).or_insert(head);
+        line.end = ArrowEnd::Lost;
+        self.add_link(Link { tail, head, line });
     }
 
     fn is_cited(&self, id: RecordId) -> bool {

@@ -9,6 +9,9 @@ use lightcone_trace::{DropReason, MessageId, NodeId, RecordId, RecordKind, drop_
 /// The list counts more processes than this instead of naming them.
 const PROCESSES_NAMED_MAX: usize = 2;
 
+/// What the steps do not tell, although a summary would draw it.
+const MINOR_MESSAGES: &str = "minor messages";
+
 /// One entry of the list under a diagram.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Omission {
@@ -16,6 +19,8 @@ pub(crate) struct Omission {
     pub(crate) text: String,
     /// What to show so that it is drawn.
     pub(crate) elements: Vec<Element>,
+    /// Whether it is about events such as disk writes, and not about messages or lanes.
+    pub(crate) is_of_events: bool,
 }
 
 impl Omission {
@@ -23,6 +28,7 @@ impl Omission {
         Omission {
             text: kind.into(),
             elements: vec![Element::Kind(kind.into())],
+            is_of_events: false,
         }
     }
 }
@@ -48,7 +54,7 @@ impl Tally {
         }
     }
 
-    fn into_omission(self) -> Omission {
+    fn into_omission(self, is_of_events: bool) -> Omission {
         let mut count = with_thousands(self.hidden);
         if self.hidden < self.total {
             count += &format!(" of {}", with_thousands(self.total));
@@ -59,6 +65,7 @@ impl Tally {
         Omission {
             text: format!("{} ({count})", self.kind),
             elements: self.elements,
+ is_of_events,
         }
     }
 }
@@ -113,7 +120,10 @@ impl Drawing<'_> {
             let plan = self.plan;
             plan.is_some_and(|plan| plan.is_in_bar(id) || plan.is_folded(id))
         };
-        for id in self.records.clone().filter(|&id| !self.index.excludes(id)) {
+        // The page simulates a little beyond the end, for the messages that are still in transit.
+        let end = self.trace.count_until(self.run.scenario().until_us);
+        let records = self.records.start..self.records.end.min(end);
+        for id in records.filter(|&id| !self.index.excludes(id)) {
             for message in self.trace.record(id).sent_messages() {
                 let mut ends = self.index.ends_of(self.trace, message);
                 let is_drawn = self.shows_message(message)
@@ -123,14 +133,17 @@ impl Drawing<'_> {
             }
             if let Some(kind) = self.kind_of_event(id) {
                 let tally = count(&mut events, kind);
-                if self.mark_of(id).is_none() && !is_represented(id) {
+                let has_own_mark = self.mark_of(id).is_some_and(|mark| self.marks[mark].id == id);
+ if !has_own_mark && !is_represented(id) {
                     tally.add_hidden([Element::Kind(kind.into())]);
                 }
             }
         }
-        messages.extend(events);
-        messages.retain(|tally| tally.hidden > 0);
-        messages.into_iter().map(Tally::into_omission).collect()
+        let listed = |tallies: Vec<Tally>, is_of_events| {
+            let hidden = tallies.into_iter().filter(|tally| tally.hidden > 0);
+            hidden.map(move |tally| tally.into_omission(is_of_events))
+        };
+        listed(messages, false).chain(listed(events, true)).collect()
     }
 
     fn count_message(&self, tallies: &mut Vec<Tally>, id: MessageId, is_drawn: bool) {
@@ -151,8 +164,10 @@ impl Drawing<'_> {
         let kind = listed_kind(self.run, self.index, id);
         let overrides = &self.selection.overrides;
         let own_kind = self.run.message_kind(id);
+        let is_users = self.is_hidden_by_user(id) || self.selection.hidden.contains(&own_kind);
         let tally = match kind {
-            "" if !self.is_hidden_by_user(id) => return,
+            _ if kind == own_kind && !is_users && !is_drawn => count(tallies, MINOR_MESSAGES),
+            "" if !is_users => return,
             "" => count(tallies, own_kind),
             _ => count(tallies, kind),
         };
@@ -161,8 +176,8 @@ impl Drawing<'_> {
         }
         tally.add_hidden([match overrides.hidden_messages.get(&id) {
             Some(element) => element.clone(),
-            None if overrides.hides_kind(own_kind) => Element::Kind(own_kind.into()),
-            None => Element::Kind(tally.kind.clone()),
+            None if kind.is_empty() || overrides.hides_kind(own_kind) => Element::Kind(own_kind.into()),
+            None => Element::Kind(kind.into()),
         }]);
         let mut ends = self.index.ends_of(self.trace, id);
         tally.lost += u64::from(ends.any(|end| {
@@ -203,6 +218,7 @@ impl Drawing<'_> {
             Some(Omission {
                 text: self.name_processes(&nodes, adjective)?,
                 elements: Vec::from_iter(nodes.iter().map(|&node| self.process_element(node))),
+ is_of_events: false,
             })
         };
         let lists = [(hidden, ""), (idle, "idle ")];

@@ -111,15 +111,18 @@ impl<'a> Told<'a> {
         round.receives.iter().map(kind)
     }
 
-    /// The kinds of the messages that arrive outside these rounds. An open step has been asked to
-    /// differ from the others, so it does not count.
+    /// The kinds of the messages that arrive outside these rounds. In an overview none counts: the user
+    /// has asked for bars, and a single message that a fault or a step singles out would open them all.
     fn kinds_of_arrows(&self, rounds: &[(RecordId, Round)]) -> BTreeSet<&'static str> {
+        let mut details = self.plan.sections.iter().map(|section| section.detail);
+        if details.any(|detail| detail == StepDetail::Outline) {
+            return BTreeSet::new();
+        }
         let receives = rounds.iter().flat_map(|(_, round)| &round.receives);
         let closed = set_of(receives.flat_map(|&receive| self.ends_closed_with(receive)));
         let is_arrow = |&&end: &&RecordId| {
             self.trace.record(end).kind == RecordKind::Receive
                 && !closed.contains(&end)
-                && !self.plan.section_of(end).is_some_and(|step| step.is_open)
         };
         let arrows = self.ends.keys().filter(is_arrow);
         let delayed = self.index.delayed().iter().map(|&(message, _)| message);

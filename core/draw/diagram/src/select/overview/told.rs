@@ -158,7 +158,7 @@ impl<'a> Told<'a> {
         }
         match prominence {
             Prominence::Featured => Some(Form::Arrow),
-            Prominence::Cited => Some(Form::ArrowOrBar),
+ Prominence::Cited => Some(Form::ArrowOrBar),
             _ => {
                 // Without its chip, a message would seem to be held back.
                 let is_told = self.is_cited(id) || self.opens_episode(id) || self.has_chip(id);
@@ -203,7 +203,10 @@ impl<'a> Told<'a> {
         if self.is_minor(record.message) && story.step_at(send) != story.step_at(id) {
             return true;
         }
-        let Some(owner) = story.log.owner(send) else {
+        // What a client is told is the outcome, whichever round has decided it.
+        let message = self.trace.message(record.message);
+        let is_for_client = self.run.role(message.from) != self.run.role(message.to) && !self.is_minor(record.message);
+        let Some(owner) = story.log.owner(send).filter(|_| !is_for_client) else {
             return false;
         };
         let round = story.log.episode(owner);
