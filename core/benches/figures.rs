@@ -71,7 +71,7 @@ fn measure_rows(json: &str) -> (f64, f64) {
     for _ in 0..REPETITIONS {
         let start = Instant::now();
         let choices = Choices {
-            detail: DetailLevel::Steps,
+            detail: DetailLevel::Rows,
             ..Choices::of(&run, &index)
         };
         let selection = plan(&run, &index, &story, &choices);

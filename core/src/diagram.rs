@@ -2,7 +2,8 @@
 
 #[doc(inline)]
 pub use lightcone_diagram::{
-    Axis, DiagramIndex, DiagramView, FigurePreset, Orientation, figure_view, lay_out,
+    Axis, Cursor, DiagramIndex, DiagramView, FigurePreset, LaneSelection, Orientation, Pointer,
+    Selection, figure_view, lay_out,
 };
 
 /// A picture as a list of shapes.

@@ -384,7 +384,8 @@ fn an_overview_has_the_steps_that_run_prints_and_can_open_them() {
             .count()
     };
     assert_eq!(count_elections(&[]), 0);
-    assert_eq!(count_elections(&["--open", "2,3"]), 1);
+    // One kind of message is never both arrows and a bar, so the first election opens too.
+    assert_eq!(count_elections(&["--open", "2,3"]), 2);
     assert_rejected(
         &[&args[..], &["overview", "--open", "7"]].concat(),
         "--open: there is no step 7; the run has 6 steps",
@@ -594,5 +595,53 @@ fn an_acknowledgement_is_drawn_with_all_its_hops() {
         "server1 receives ack(count=1)",
     ] {
         assert!(svg.contains(&format!("<title>{hop}")), "{hop}");
+    }
+}
+
+#[test]
+fn a_step_has_one_number_in_the_figure_in_its_parts_and_in_views() {
+    let locks = "lab raft-lock\nset servers=3\nclient_A acquire door\nclient_B acquire window\n\
+                 client_A release door";
+    let writes = "lab causal-kv\ndelay node1 node3 80\nclient1 put node1 colour red\n\
+                  client2 put node2 size 9";
+    for (script, number, sentence, other) in [
+        (locks, "3", "client_B asks for lock window", "client_A asks"),
+        (writes, "2", "node3 applies colour", "client1 asks"),
+    ] {
+        let file = temp_file("numbers.lightcone", script);
+        let texts_of = |options: &[&str]| {
+            let args = [
+                "render",
+                &file,
+                "--preset",
+                "page",
+                "--caption",
+                "--format",
+                "svg",
+                "-o",
+                "-",
+            ];
+            let svg = stdout(&lightcone(&[&args, options].concat()));
+            let texts = svg
+                .split("</text>")
+                .filter_map(|text| text.rsplit('>').next());
+            Vec::from_iter(texts.map(String::from))
+        };
+        for options in [
+            &[][..],
+            &["--steps", number],
+            &["--view", "system", "--step", number],
+        ] {
+            let texts = texts_of(options);
+            let place = texts.iter().position(|text| text.starts_with(sentence));
+            let mut before = texts[..place.expect(sentence)].iter().rev();
+            let written = before.find(|text| text.parse::<u32>().is_ok());
+            assert_eq!(written.unwrap(), number, "{options:?}: {texts:?}");
+            assert_eq!(
+                texts.concat().contains(other),
+                options.is_empty(),
+                "{options:?}"
+            );
+        }
     }
 }

@@ -4,6 +4,7 @@ mod captions;
 mod causes;
 mod effects;
 mod faults;
+mod footers;
 mod less_ink;
 mod overlapping_runs;
 mod paper;

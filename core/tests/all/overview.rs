@@ -153,13 +153,7 @@ fn a_bar_leaves_out_who_is_down_or_cut_off() {
         .collect();
     assert_eq!(
         members,
-        [
-            &[0, 1, 2, 3, 4][..],
-            &[1, 2, 3, 4],
-            &[1, 2, 3, 4],
-            &[0, 1],
-            &[0, 2, 3, 4]
-        ]
+        [&[0, 1, 2, 3, 4][..], &[1, 2, 3, 4], &[0, 2, 3, 4]]
     );
     let (run, index) = run_builtin_with_index("zk-lock", "minority");
     let mut bars = bars(&overview(&run, &index, Vec::new())).into_iter();
@@ -212,7 +206,7 @@ fn in_random_runs_bars_stand_at_events_of_their_rounds_and_open_steps_show_what_
             let is_peer = |&node: &u16| run.role(node) == run.role(message.to);
             assert!(members.iter().all(is_peer), "{name}: {id}");
 
-            // What its episode decides follows it, unless an arrow or another bar brings that about.
+            // What its episode decides follows it, unless an arrow, a fold or another bar has that.
             let episode = story
                 .log
                 .owner(id)
@@ -226,7 +220,13 @@ fn in_random_runs_bars_stand_at_events_of_their_rounds_and_open_steps_show_what_
                 let mut others = bars(&scene).into_iter();
                 let is_closed = others
                     .any(|(other, _)| other < id && story.log.owner(other) == story.log.owner(id));
-                assert!(is_arrow || is_closed, "{name}: {id} follows {input}");
+                let is_folded = story
+                    .step_at(input)
+                    .is_some_and(|i| story.steps[i].is_folded);
+                assert!(
+                    is_arrow || is_closed || is_folded,
+                    "{name}: {id} follows {input}"
+                );
             }
             let attributes = format!(
                 "data-event=\"{id}\" data-at-us=\"{}\"",

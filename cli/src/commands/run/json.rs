@@ -115,7 +115,11 @@ fn step_json(story: &Story, step: &KeyEvent, end: RecordId) -> String {
             // An author's sentence is one clause.
             None => vec![clause(step.id, &step.step.says)],
         };
-    JsonObject::new()
+    let mut object = JsonObject::new();
+    if let Some(number) = step.number {
+        object.int("number", number as u64);
+    }
+    object
         .int("event", step.id)
         .text("says", &step.step.says)
         .int("end", end)

@@ -10,16 +10,18 @@ use crate::layout::preset::FigurePreset;
 use crate::layout::view::DiagramView;
 use crate::scene::geometry::Orientation;
 use crate::select::choices::{Choices, DetailLevel};
+use crate::select::overview::StepDetail;
 use crate::select::pointer::Pointer;
 use crate::select::selection::Selection;
 use crate::select::selector::Selector;
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, builder_for_clocks};
+use lightcone_spec::ClockLabels;
 use lightcone_split::split_point;
 use std::sync::Arc;
 
-/// The reference size is a window of 1366×650. These are the width of its diagram, and that beside a
-/// script.
+/// The reference size for one row is a window of 1366×650. These are the width of its diagram, and that
+/// beside a script. For rows of steps it is a page.
 const LAPTOP_WIDTH_PX: f32 = 863.0;
 const BESIDE_SCRIPT_WIDTH_PX: f32 = 692.0;
 /// More lanes than this have no room side by side, so such a run keeps its time axis.
@@ -31,16 +33,13 @@ const SUMMARY_MARKS_MAX: usize = 10_000;
 pub fn plan(run: &Run, index: &DiagramIndex, story: &Arc<Story>, choices: &Choices) -> Selection {
     let selector = Selector::new(run, index, story, choices);
     let summary = selector.summary();
-    let has_rows = match choices.detail {
-        DetailLevel::EveryEvent | DetailLevel::Summary => false,
-        DetailLevel::Automatic => prefers_rows(&selector, &summary),
-        DetailLevel::Steps | DetailLevel::Overview => true,
-    };
+    let has_rows = choices.detail.has_rows()
+        || (choices.detail == DetailLevel::Automatic && prefers_rows(&selector, &summary));
     let rows = has_rows.then(|| plan_rows(&selector, &summary));
-    rows.flatten().unwrap_or(summary)
+    rows.flatten().unwrap_or(summary).with_overrides(run, index)
 }
 
-/// What [`DetailLevel::Automatic`] stands for in a run: the summary or the steps.
+/// What [`DetailLevel::Automatic`] stands for in a run: the summary or rows.
 pub fn automatic_detail(
     run: &Run,
     index: &DiagramIndex,
@@ -49,7 +48,7 @@ pub fn automatic_detail(
 ) -> DetailLevel {
     let selector = Selector::new(run, index, story, choices);
     match prefers_rows(&selector, &selector.summary()) {
-        true => DetailLevel::Steps,
+        true => DetailLevel::Rows,
         false => DetailLevel::Summary,
     }
 }
@@ -88,40 +87,58 @@ fn plan_rows(selector: &Selector, summary: &Selection) -> Option<Selection> {
         return None;
     }
 
-    let selection = if selector.needs_summary() {
-        selector.summary_in_rows()
-    } else if selector.may_keep_summary() {
-        clearer_in_rows(selector)
-    } else {
-        selector.steps_in_rows()
+    let selection = match selector.choices.detail {
+        _ if selector.needs_summary() => selector.summary_in_rows(),
+        DetailLevel::Overview => selector.steps_in_rows(StepDetail::Outline),
+        _ => clearest_rows(selector),
     };
     has_room(&selection, ROWS_MARKS_MAX).then_some(selection)
 }
 
-/// An author's steps speak of the summary's arrows, so it stays unless it is clearly worse on a page.
-fn clearer_in_rows(selector: &Selector) -> Selection {
+/// The rows with the most detail that are clean on a page, or else the clearest. An author's run does not
+/// give up detail for a word or two.
+fn clearest_rows(selector: &Selector) -> Selection {
+    let Selector {
+        run,
+        index,
+        choices,
+        ..
+    } = *selector;
     let request = FigureRequest {
         has_caption: true,
-        height_max_mm: f32::INFINITY,
         ..FigureRequest::story(FigureSize::Preset(FigurePreset::Page), None)
     };
-    let judge = |selection: &Selection| {
-        let Selector { run, index, .. } = *selector;
-        Fitter::new(run, index, selection.clone(), Pointer::default(), request).judge_rows()
-    };
+    // An author's steps speak of the summary's arrows, so that comes first.
+    let summary = selector.may_keep_summary().then_some(None);
+    // A bar would make the clocks jump.
+    let may_have_bars = choices.detail != DetailLevel::Steps && choices.labels == ClockLabels::None;
+    let bars = may_have_bars.then_some(Some(StepDetail::Outline));
 
-    let summary = selector.summary_in_rows();
-    let Some(of_summary) = judge(&summary) else {
-        return selector.steps_in_rows();
-    };
-    if of_summary.is_passable() {
-        return summary;
+    let mut passable = None;
+    let mut others = Vec::new();
+    for detail in summary
+        .into_iter()
+        .chain([Some(StepDetail::Arrows)])
+        .chain(bars)
+    {
+        let selection = match detail {
+            Some(detail) => selector.steps_in_rows(detail),
+            None => selector.summary_in_rows(),
+        };
+        let fitter = Fitter::new(run, index, selection.clone(), Pointer::default(), request);
+        match fitter.judge_rows() {
+            Some(figure) if figure.is_clean() => return selection,
+            Some(figure) if figure.is_passable() && selector.is_authored() => return selection,
+            Some(figure) if figure.is_passable() => passable = passable.or(Some(selection)),
+            figure => others.push((figure.as_ref().map(rank), selection)),
+        }
     }
-    let steps = selector.steps_in_rows();
-    match judge(&steps).is_some_and(|of_steps| rank(&of_steps) <= rank(&of_summary)) {
-        true => steps,
-        false => summary,
-    }
+    passable.unwrap_or_else(|| {
+        // Of equally clear ones, the last is the shortest. One without a rank is too long for rows.
+        let others = others.into_iter().rev();
+        let clearest = others.min_by_key(|(rank, _)| (rank.is_none(), *rank));
+        clearest.expect("the steps with their arrows were judged").1
+    })
 }
 
 /// Like [`plan`], for a caller that does not have the run's story.

@@ -82,7 +82,10 @@ fn a_commit_is_told_by_the_lock_manager_unless_a_server_matters() {
     for (script, subject) in [
         (two_clients.to_string(), "The lock manager"),
         (format!("{two_clients}; crash client_B"), "The lock manager"),
-        (format!("{two_clients}; isolate client_B"), "The lock manager"),
+        (
+            format!("{two_clients}; isolate client_B"),
+            "The lock manager",
+        ),
         (format!("{two_clients}; crash S1"), "S5"),
         ("client_A acquire a".into(), "S5"),
     ] {

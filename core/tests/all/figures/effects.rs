@@ -9,7 +9,9 @@ use lightcone_core::trace::hints::Hue;
 use lightcone_diagram::layout::painter::wrap_text;
 use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Scene, Shape};
-use lightcone_diagram::{DiagramIndex, FigureRequest, Orientation};
+use lightcone_diagram::{
+    Caption, Choices, DiagramIndex, FigureRequest, Orientation, RunFigure, fit_figure,
+};
 
 pub(super) const HALF: FigureRequest = FigureRequest {
     height_max_mm: FigureRequest::HALF_PAGE_HEIGHT_MM,
@@ -35,6 +37,18 @@ pub(super) fn scripted(script: &str) -> (Run, DiagramIndex) {
 pub(super) fn scene(script: &str, request: FigureRequest) -> Scene {
     let (run, index) = scripted(script);
     figure(&run, &index, request).scene
+}
+
+/// The figure of a Raft run after the user has given its servers one lane.
+pub(super) fn with_joined_servers(script: &str) -> Scene {
+    let (run, index) = scripted(script);
+    let choices = Choices {
+        toggled_groups: vec![0],
+        ..Choices::of(&run, &index)
+    };
+    let view = fit_figure(&run, &index, &choices, PAGE);
+    let caption = Caption::of(&run, None);
+    RunFigure::new(&run, &index, &view, &run.frame(), Some(&caption)).scene
 }
 
 /// Where the texts stand that `is_wanted` accepts, from the top.
@@ -101,7 +115,8 @@ fn copies_are_drawn_when_they_happen() {
         DOWN,
     );
     let healed = bottom(&shaded_boxes(&scene)[0]);
-    let stored = places(&scene, |text| text.contains("lamp: ready")).pop();
+    let mut states = places(&scene, |text| text.starts_with("lamp:")).into_iter();
+    let stored = states.find(|&(_, y)| y > healed);
     let copies = heights(&scene, "copy");
     assert!(
         copies
@@ -313,10 +328,6 @@ fn a_figure_says_what_no_request_explains() {
             "discards its uncommitted expiry of client_A's lease",
         ),
         (
-            "lab raft-lock; seed 5; client_A acquire a; client_B acquire a; crash client_A",
-            "client_A's lease expires",
-        ),
-        (
             "lab zk-lock; c1 lock; c2 lock; crash c1",
             "c1’s session expires",
         ),
@@ -326,6 +337,12 @@ fn a_figure_says_what_no_request_explains() {
         let text = all_words(&scene(script, DOWN));
         assert!(text.contains(words), "{words}: {text}");
     }
+
+    // On their own lanes, the servers' messages stand beside the sentence about the expiry.
+    let text = all_words(&with_joined_servers(
+        "lab raft-lock; seed 5; client_A acquire a; client_B acquire a; crash client_A",
+    ));
+    assert!(text.contains("client_A's lease expires"), "{text}");
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! A figure draws the lesson and folds the rest, and it says each thing once and in one wording.
 
+use super::effects::with_joined_servers;
 use super::effects::{
     DOWN, HALF, RIGHT, all_words, heights, places, scene, scripted, shaded_boxes,
 };
@@ -98,14 +99,15 @@ fn the_parent_node_is_folded_and_every_event_shows_it() {
 
 #[test]
 fn on_one_lane_a_redirect_is_left_out() {
-    let (run, index) = scripted(
+    let scene = with_joined_servers(
         "lab raft-lock; set servers=3 clients=2; client_A acquire printer; \
-         client_B acquire printer; client_A release printer",);
-    let choices = Choices { toggled_groups: vec![0], ..Choices::of(&run, &index) };
-    let view = fit_figure(&run, &index, &choices, PAGE);
-    let scene = lay_out(&run, &index, &view, &run.frame());
+         client_B acquire printer; client_A release printer",
+    );
     let text = all_words(&scene);
-    assert!(!text.contains("ask S") && text.contains("redirects (2)"), "{text}");
+    assert!(
+        !text.contains("ask S") && text.contains("redirects (2)"),
+        "{text}"
+    );
     assert_eq!(heights(&scene, "acquire printer").len(), 2);
 }
 

@@ -1,6 +1,5 @@
 //! Figures for a page or a column choose their direction, fit, and have no defects.
 
-use lightcone_core::spec::ClockLabels;
 use super::causes::CauseCheck;
 use super::overlapping_runs::{LAB_IDS, overlapping_scenario_json};
 use crate::common::choices;
@@ -9,8 +8,10 @@ use crate::common::{
 };
 use lightcone_core::engine::{Run, run};
 use lightcone_core::script::compile;
-use lightcone_core::trace::RecordKind;
+use lightcone_core::spec::ClockLabels;
+use lightcone_core::trace::{RecordId, RecordKind};
 use lightcone_diagram::Choices;
+use lightcone_diagram::scene::footer::HiddenEntry;
 use lightcone_diagram::scene::{Scene, SceneItem, Shape, ShapeOwner};
 use lightcone_diagram::{
     Caption, DetailLevel, DiagramIndex, FigurePreset, FigureRequest, FigureSize, Orientation,
@@ -133,21 +134,16 @@ fn overlapping_runs_fit_a_page_with_straight_arrows() {
             if Story::of(&run).steps.len() <= STEPS_MAX {
                 judged += 1;
                 let height = height_mm(&figure.scene);
-                // A figure gives up no arrow to fit. The user can ask for that.
-                let fits_with_bars = || {
-                    let choices = choices(&run, &index, DetailLevel::Overview);
-                    let view = fit_figure(&run, &index, &choices, PAGE);
-                    let caption = Caption::of(&run, None);
-                    RunFigure::new(&run, &index, &view, &run.frame(), Some(&caption)).fits_page()
-                };
-                one_page += usize::from(height <= 240.01 || fits_with_bars());
+                one_page += usize::from(height <= 240.01);
                 if defects.total() > 0 || height > 480.0 {
                     faulty.push(format!("{name}: {height:.0} mm, {defects:?}"));
                 }
             }
         }
     }
-    println!("arrows and straight ones: {totals:?}; of {judged} runs: {faulty:#?}");
+    println!(
+        "arrows and straight ones: {totals:?}; of {judged} runs, {one_page} on one page: {faulty:#?}"
+    );
     for [arrows, straight] in totals {
         assert!(
             100 * straight >= STRAIGHT_PERCENT_MIN * arrows,
@@ -353,12 +349,19 @@ fn the_losses_before_an_expiry_are_drawn_and_the_others_are_counted() {
          client_A acquire a\nclient_B acquire a\nwait 4s",
     );
     let ends = scene.arrows.iter().filter_map(|arrow| arrow.end);
-    let drawn = ends.filter(|&id| run.trace().record(id).kind == RecordKind::Drop);
-    assert_eq!(drawn.count(), 4);
+    let is_loss = |&id: &RecordId| run.trace().record(id).kind == RecordKind::Drop;
+    assert_eq!(ends.filter(is_loss).count(), 5);
     let text = words(&scene);
-    for expected in ["keep alive", "lease renewed", "37 lost messages"] {
+    for expected in ["keep alive", "lease renewed"] {
         assert!(text.contains(expected), "{expected}: {text}");
     }
+
+    let lost = |entry: &HiddenEntry| -> Option<usize> {
+        let (_, count) = entry.text.strip_suffix(" lost)")?.rsplit_once(' ')?;
+        count.parse().ok()
+    };
+    let counted: usize = scene.footer.note.hidden.iter().filter_map(lost).sum();
+    assert_eq!(5 + counted, run.trace().ids().filter(is_loss).count());
 }
 
 #[test]

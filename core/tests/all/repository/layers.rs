@@ -54,6 +54,53 @@ fn imports_in_the_pages_model_point_one_way() {
 }
 
 #[test]
+fn each_stage_of_the_diagram_imports_only_from_earlier_ones() {
+    const STAGES: [&str; 6] = ["index", "select", "scene", "layout", "plan", "write"];
+    let files = sources(&["core/draw/diagram/src"]);
+    let mut import_count = 0;
+    for (name, text) in files
+        .iter()
+        .filter(|(name, _)| !name.ends_with("src/lib.rs"))
+    {
+        let module = name.split(['/', '.']).nth(4).unwrap();
+        let stage = STAGES
+            .iter()
+            .position(|stage| *stage == module)
+            .expect(name);
+        let allowed: &[&str] = match module {
+            // A scene knows nothing of runs.
+            "scene" => &["scene"],
+            _ => &STAGES[..=stage],
+        };
+        for (number, line) in code(text) {
+            // The crate's root exports every stage, so a path has to name its own.
+            for path in line.split("crate::").skip(1) {
+                let is_allowed = allowed
+                    .iter()
+                    .any(|stage| path.starts_with(&format!("{stage}::")));
+                assert!(is_allowed, "{name}:{number}: {line}");
+                import_count += 1;
+            }
+        }
+    }
+    assert!(import_count > files.len());
+}
+
+#[test]
+fn no_struct_of_the_diagram_has_over_twenty_fields() {
+    let mut largest = (0, String::new());
+    for (name, text) in sources(&["core/draw/diagram/src"]) {
+        let mut lines = code(&text).map(|(_, line)| line);
+        while let Some(head) = lines.find(|line| line.contains("struct ") && line.ends_with('{')) {
+            let body = lines.by_ref().take_while(|line| *line != "}");
+            let count = body.filter(|line| line.contains(": ")).count();
+            largest = largest.max((count, format!("{name}: {head}")));
+        }
+    }
+    assert!((10..=20).contains(&largest.0), "{largest:?}");
+}
+
+#[test]
 fn the_library_lists_its_exports() {
     let facade = sources(&["core/src"]);
     assert_eq!(uses(&facade, &["::*", "{*", " *,"]), [""; 0]);

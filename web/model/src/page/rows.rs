@@ -136,7 +136,7 @@ impl Page {
     /// A run that opens with too many events simply scrolls. A user who asks for its rows is told.
     fn report_too_many_rows(&mut self) {
         let level = self.store.read().view.detail.chosen_level();
-        if matches!(level, DetailLevel::Steps | DetailLevel::Overview) {
+        if level.has_rows() {
             self.store
                 .view(|s| s.view_mut().detail.choose_level(DetailLevel::Automatic));
             self.notices

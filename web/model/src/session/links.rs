@@ -30,11 +30,12 @@ pub(crate) const CLOCK_LABEL_NAMES: [(ClockLabels, &str); 5] = [
     (ClockLabels::Own, "own"),
 ];
 /// Levels of detail by their names in a link.
-pub(crate) const DETAIL_NAMES: [(DetailLevel, &str); 5] = [
+pub(crate) const DETAIL_NAMES: [(DetailLevel, &str); 6] = [
     (DetailLevel::EveryEvent, "1"),
     (DetailLevel::Summary, "0"),
     (DetailLevel::Automatic, "auto"),
-    (DetailLevel::Steps, "overview"),
+    (DetailLevel::Rows, "overview"),
+    (DetailLevel::Steps, "arrows"),
     (DetailLevel::Overview, "bars"),
 ];
 /// Stands for the default window, which depends on the diagram's width.

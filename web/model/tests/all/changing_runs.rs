@@ -83,7 +83,7 @@ fn edit(tab: &mut Tab, words: &str, change: CommandEdit) {
 }
 
 #[track_caller]
-fn message(tab: &Tab, payload: &str, to: u16) -> MessageId {
+pub(crate) fn message(tab: &Tab, payload: &str, to: u16) -> MessageId {
     let session = tab.session();
     let run = session.run();
     let is_meant = |id: &MessageId| {

@@ -30,6 +30,7 @@ mod exporting;
 mod file_formats;
 mod generated;
 mod guides;
+mod hiding;
 mod imported_screen;
 mod importing;
 mod lab_views;

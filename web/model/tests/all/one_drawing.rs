@@ -2,6 +2,7 @@
 
 use crate::browser::{Browser, Device};
 use crate::changing_runs::{new_run, written};
+use crate::helpers::pause_at_ms;
 use crate::random_changes::act;
 use crate::tab::Tab;
 use lightcone_base::random::Rng;
@@ -13,14 +14,23 @@ use lightcone_diagram::{
 };
 use lightcone_export::ExportFormat;
 use lightcone_labs::{LABS, PROGRAMMABLE};
-use lightcone_model::features::export::{ExportOptions, lay_out_picture, records_text};
+use lightcone_model::features::export::{
+    ExportOptions, ViewChoice, ViewMoment, exportable_views, lay_out_picture, lay_out_view,
+    records_text,
+};
 use lightcone_spec::ClockLabels;
 use lightcone_test_support::{sampled_cases, scaled_cases};
 use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
 use std::collections::BTreeSet;
 
 /// The screen may add idle lanes, and a figure lists hidden events only beside their clocks.
-const SCREEN_ONLY: [&str; 5] = ["idle ", "timers", "disk writes", "applied entries", "link-layer frames"];
+const SCREEN_ONLY: [&str; 5] = [
+    "idle ",
+    "timers",
+    "disk writes",
+    "applied entries",
+    "link-layer frames",
+];
 
 /// What a reader sees in a scene, wherever it stands.
 #[derive(Debug, PartialEq)]
@@ -36,7 +46,7 @@ impl Seen {
     pub(crate) fn of(tab: &Tab, scene: &Scene) -> Seen {
         let session = tab.session();
         let trace = session.run().trace();
-        // Rows also have what playback would add after the end. It is veiled.
+        // An axis may have what playback would add after the end.
         let arrows = scene
             .arrows
             .iter()
@@ -44,16 +54,14 @@ impl Seen {
         let is_loss =
             |&end: &RecordId| end < trace.len() && trace.record(end).kind == RecordKind::Drop;
         let hidden = scene.footer.note.hidden.iter().map(|entry| &entry.text);
- let is_same_everywhere = |text: &&String| !SCREEN_ONLY.iter().any(|words| text.contains(words));
+        let is_same_everywhere =
+            |text: &&String| !SCREEN_ONLY.iter().any(|words| text.contains(words));
         Seen {
             lanes: scene.names.iter().map(|name| name.node).collect(),
             arrows: arrows
                 .map(|arrow| (arrow.message, arrow.copy, arrow.end.filter(is_loss)))
                 .collect(),
-            hidden: hidden
-                .filter(is_same_everywhere)
-                .cloned()
-                .collect(),
+            hidden: hidden.filter(is_same_everywhere).cloned().collect(),
         }
     }
 }
@@ -206,7 +214,7 @@ fn assert_same(tab: &Tab, on_screen: &Scene, figure: &RunFigure, context: &str) 
 }
 
 #[track_caller]
-fn assert_one_drawing(tab: &Tab, name: &str) {
+pub(crate) fn assert_one_drawing(tab: &Tab, name: &str) {
     let on_screen = screen(tab);
     for options in sizes() {
         let context = format!("{name} as {:?} {:?}", options.size, options.orientation);
@@ -304,5 +312,38 @@ fn clicked_runs_have_one_drawing_and_so_have_their_scripts() {
             assert_one_drawing(&reopened, &script);
             assert_same(&reopened, &screen(&reopened), &rendered(&reopened), &script);
         }
+    }
+}
+
+#[test]
+fn a_clicked_raft_run_keeps_its_election_and_its_answers() {
+    let mut tab = written("lab raft-lock\nseed 5\nset servers=3");
+    for request in ["client_A acquire a", "client_B acquire a"] {
+        tab.perform(request);
+        tab.go_to_end();
+    }
+    assert_one_drawing(&tab, "two requests");
+    let figure = exported(&tab, &ExportOptions::figure());
+    let words = Vec::from_iter(texts(&figure.scene).map(|(.., text)| text));
+    for word in ["S1", "S2", "S3", "RequestVote", "queued"] {
+        assert!(words.contains(&word), "{word}: {words:?}");
+    }
+}
+
+#[test]
+fn the_exported_clock_table_has_the_rows_of_its_pane() {
+    let mut tab = written("P1 send P2 tea\nP2 send P3 milk\nP3 send P1 sugar\nP1 local");
+    let first_step_ms = tab.session().view.story.steps()[0].at_us as f64 / 1000.0;
+    pause_at_ms(&mut tab, first_step_ms);
+    let session = tab.session();
+    let mut views = exportable_views(&session, &[]).into_iter();
+    let choice = ViewChoice {
+        name: views.find(|view| view.title == "Clock table").unwrap(),
+        moment: ViewMoment::Now,
+    };
+    let (scene, _) = lay_out_view(&session, &ExportOptions::figure(), &choice).unwrap();
+    let words = Vec::from_iter(texts(&scene).map(|(.., text)| text));
+    for name in ["a1", "b1", "b2", "c1", "c2", "a2", "a3"] {
+        assert!(words.contains(&name), "{name}: {words:?}");
     }
 }

@@ -69,7 +69,7 @@ pub(super) fn view_menu(
     let hidden_count = linked.filter(|kind| **kind != LINK_LAYER).count()
         + visibility.hidden.len()
         + s.view.lane_settings.collapsed().len();
-    let has_bars = s.drawn_detail() == DetailLevel::Overview;
+    let has_bars = s.has_bars();
     let level = if has_bars {
         DetailLevel::Steps
     } else {

@@ -1,7 +1,6 @@
 //! Descriptions of events and messages, for tooltips on the page and in exports.
 
 use crate::index::DiagramIndex;
-use crate::scene::ArrowHitbox;
 use lightcone_base::clock::{self, Relation};
 use lightcone_base::format::format_ms;
 use lightcone_base::json::JsonValue;
@@ -9,7 +8,7 @@ use lightcone_engine::Run;
 use lightcone_engine::story::describe_action_record;
 use lightcone_trace::causality::relation;
 use lightcone_trace::frame::Band;
-use lightcone_trace::{MessageId, NONE, RecordId, RecordKind};
+use lightcone_trace::{MessageId, RecordId, RecordKind};
 
 /// Whether the data of a receive say what its message waits for.
 fn is_held_back(run: &Run, id: RecordId) -> bool {
@@ -186,28 +185,4 @@ pub fn event_lines(run: &Run, index: &DiagramIndex, id: RecordId) -> Vec<String>
     );
     lines.extend(format_own_clock(run, id));
     lines
-}
-
-/// The lines of an arrow's tooltip.
-pub fn arrow_lines(run: &Run, arrow: &ArrowHitbox) -> Vec<String> {
-    let at = |id: RecordId| format_ms(run.trace().record(id).at_us);
-    let description = match arrow.message {
-        NONE => "link-layer acknowledgement".into(),
-        id if arrow.link => format!("link-layer frame: {}", describe_message(run, id)),
-        id => describe_message(run, id),
-    };
-    let copy = if arrow.copy > 1 {
-        format!(", copy {}", arrow.copy)
-    } else {
-        String::new()
-    };
-    let sent = format!("sent at {}", at(arrow.origin));
-    let end = match arrow.end {
-        None => "in transit".into(),
-        Some(id) if run.trace().record(id).kind == RecordKind::Drop => {
-            format!("lost at {}", at(id))
-        }
-        Some(id) => format!("received at {}", at(id)),
-    };
-    vec![format!("{description}{copy}"), format!("{sent}, {end}")]
 }

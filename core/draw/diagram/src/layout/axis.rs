@@ -46,6 +46,8 @@ const TRACK_SPACING: f32 = 23.0;
 pub(crate) const VERTICAL_LANE_SPACING: f32 = 170.0;
 /// Room for a band and a label.
 const READABLE_LANE_SPACING: f32 = 38.0;
+/// The height of a footer of one line.
+pub(crate) const FOOTER_PX: f32 = 26.0;
 /// The position of omitted lanes.
 const OFF_SCREEN: f32 = -1_000.0;
 /// With more marks than this, lanes show density instead. Exports have a higher limit, since
@@ -117,6 +119,13 @@ pub(crate) fn lay_out_along_axis(
         let draw = |row: u8| RunRow::new(run, index, view, frame, row, row_height).draw();
         sheet::stack(&mut (0..rows).map(draw))
     };
+
+    // Paper has room below the figure, so a long footer takes none from the lanes.
+    if view.footer && view.paper().is_some() {
+        let mut scene = draw_rows(view.height - FOOTER_PX);
+        add_footer_of_view(&mut scene, run, view);
+        return scene;
+    }
 
     let mut scene = draw_rows(view.height);
     if view.footer {

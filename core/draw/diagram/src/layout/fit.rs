@@ -5,7 +5,7 @@ pub(crate) mod page;
 
 use crate::index::DiagramIndex;
 use crate::index::axis::Axis;
-use crate::layout::axis::{EXPORT_MARKS_MAX, axis_length, lay_out, row_height};
+use crate::layout::axis::{EXPORT_MARKS_MAX, FOOTER_PX, axis_length, lay_out, row_height};
 use crate::layout::caption::OmittedTexts;
 use crate::layout::caption::{Caption, PartText};
 use crate::layout::preset::{FigurePreset, SLIDE_ZOOMS};
@@ -35,13 +35,14 @@ const FILL_MAX: f32 = 0.97;
 const FILL_PREFERRED: f32 = 0.78;
 /// How much wider than its widest canvas a slide gets, if its clocks have no room.
 const CROWDED_SLIDE_ZOOMS: [f32; 4] = [1.15, 1.3, 1.5, 1.75];
-/// Estimates of the height of the footer, and of a caption's title and each of its lines of steps.
-const FOOTER_PX: f32 = 26.0;
+/// Estimates of the height of a caption's title, and of each of its lines of steps.
 const CAPTION_PX: [f32; 2] = [26.0, 21.0];
 /// A figure whose range the user has chosen wraps onto at most this many rows.
 const ROWS_MAX: u8 = 40;
 /// A figure rather takes many pages than drops a clock.
 const CLOCK_ROWS_MAX: u8 = 250;
+/// How many canvases are tried after one on which a clock has found no room.
+const FURTHER_CANVASES_MAX: usize = 4;
 const WIDTH_DEFAULT: f32 = 1_200.0;
 /// The widest figure that widening makes, so that it still fits in a PNG.
 const WIDTH_MAX: f32 = 8_000.0;
@@ -268,16 +269,18 @@ impl<'a> Fitter<'a> {
         let selection = &self.view.selection;
         let is_slide = self.request.size == FigureSize::Preset(FigurePreset::Slide);
         match self.request.orientation {
- Some(_) => false,
- None if is_slide && selection.folded && self.is_story() => !(selection.wants_rows && selection.is_tangled) && self.fits(),
- None => !selection.wants_rows,
-}
+            Some(_) => false,
+            None if is_slide && selection.folded && self.is_story() => {
+                !(selection.wants_rows && selection.is_tangled) && self.fits()
+            }
+            None => !selection.wants_rows,
+        }
     }
 
     /// The drawing in one row of the story axis, if all its words have room there.
     fn fit_one_row(self) -> Option<DiagramView> {
         let row = full_canvas(self.view.width, 1, LabelRoom::Tight);
-        let row = self.first_fitting(&[row])?;
+        self.first_fitting(&[row])?;
         Some(self.fit_story_axis(row))
     }
 
@@ -285,11 +288,35 @@ impl<'a> Fitter<'a> {
         if self.view.axis == Axis::Story
             && (self.is_story() || self.drawing().marks.len() <= EXPORT_MARKS_MAX)
         {
-            let canvas = self.canvas();
-            self.fit_story_axis(canvas)
+            self.fit_all_clocks()
         } else {
             self.fit_linear_axis()
         }
+    }
+
+    /// Uses the best canvas that fits, or else the largest of the usual ones. The room for clocks is an
+    /// estimate, so a few later canvases are tried if one is missing.
+    fn fit_all_clocks(&self) -> DiagramView {
+        let usual = self.canvases();
+        let all = self.all_canvases();
+        let Some(first) = self.first_fitting(&all) else {
+            return self.clone().fit_story_axis(usual[usual.len() - 1]);
+        };
+        let mut views = all[first..]
+            .iter()
+            .map(|&canvas| self.clone().fit_story_axis(canvas));
+        let best = views.next().expect("the first canvas is among them");
+        let has_all_clocks = |view: &DiagramView| {
+            !self.has_clocks()
+                || lay_out(self.run, self.index, view, &self.run.frame()).clockless == 0
+        };
+        if has_all_clocks(&best) {
+            return best;
+        }
+        views
+            .take(FURTHER_CANVASES_MAX)
+            .find(has_all_clocks)
+            .unwrap_or(best)
     }
 
     fn drawing(&self) -> Drawing<'_> {
@@ -415,12 +442,12 @@ impl<'a> Fitter<'a> {
             .collect()
     }
 
-    /// The first of some canvases on which everything fits.
-    fn first_fitting(&self, canvases: &[Canvas]) -> Option<Canvas> {
+    /// The position of the first of some canvases on which everything fits.
+    fn first_fitting(&self, canvases: &[Canvas]) -> Option<usize> {
         let drawing = self.drawing();
         let mut spacing = Spacing::new(&drawing, &self.view, None);
         let mut view = self.view.clone();
-        canvases.iter().copied().find(|&canvas| {
+        canvases.iter().position(|canvas| {
             view.width = canvas.width;
             let row = axis_length(&drawing.lanes, &view);
             spacing.set_rows(row, canvas.rows > 1);
@@ -430,13 +457,6 @@ impl<'a> Fitter<'a> {
 
     fn fits(&self) -> bool {
         self.first_fitting(&self.all_canvases()).is_some()
-    }
-
-    /// The best canvas that fits, or else the largest of the usual ones.
-    fn canvas(&self) -> Canvas {
-        let usual = self.canvases();
-        self.first_fitting(&self.all_canvases())
-            .unwrap_or(usual[usual.len() - 1])
     }
 
     /// With the last resorts. A story that is too long for a page goes on below it.

@@ -17,13 +17,25 @@ pub enum DetailLevel {
     EveryEvent,
     /// Hides bookkeeping.
     Summary,
-    /// The summary if it is clear in one row on a laptop, and otherwise [`DetailLevel::Steps`].
+    /// The summary if it is clear in one row on a laptop, and otherwise [`DetailLevel::Rows`].
     #[default]
     Automatic,
+    /// [`DetailLevel::Steps`] if that is clear on a page, and otherwise with rounds as bars.
+    Rows,
     /// What the steps tell and its causes, with a row for each step. Repetitions are folded.
     Steps,
-    /// The same with rounds among servers as bars.
+    /// The same with rounds as bars. Servers share a lane if the run is about their clients.
     Overview,
+}
+
+impl DetailLevel {
+    /// Whether it asks for a row for each step.
+    pub fn has_rows(self) -> bool {
+        matches!(
+            self,
+            DetailLevel::Rows | DetailLevel::Steps | DetailLevel::Overview
+        )
+    }
 }
 
 /// The lanes that stay while the user edits a run. An edit can add a lane, but removes none.

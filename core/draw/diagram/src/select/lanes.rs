@@ -266,11 +266,15 @@ pub(super) fn idle_lanes(drawing: &Drawing) -> Vec<NodeId> {
     if drawing.is_dense || !is_active.contains(&true) {
         return Vec::new();
     }
+    let last_mark = drawing.marks.last().map(|mark| mark.id);
+    let is_in_last_fold =
+        |id: RecordId| Some(id) > last_mark && drawing.plan.is_some_and(|plan| plan.is_folded(id));
     for (lane, is_active) in drawing.lanes.all.iter().zip(&mut is_active) {
         // A process that holds a lock or is down matters even if it does nothing.
         let bands = lane
             .bands(index, &drawing.records)
             .iter()
+            .filter(|start| !is_in_last_fold(start.record))
             .filter_map(|start| start.band.as_ref());
         *is_active |= lane.is_thin || bands.into_iter().any(|band| band.hue != Hue::Grey);
     }

@@ -70,6 +70,8 @@ pub(crate) struct Bar {
 pub struct OverviewPlan {
     pub(crate) story: Arc<Story>,
     has_clocks: bool,
+    /// Whether its steps have only their outlines, with bars for rounds.
+    pub is_outline: bool,
     /// Whether an author has chosen the steps.
     pub(crate) is_authored: bool,
     /// In order. There is one for each of the story's steps, or for a stretch that no author tells.
@@ -151,6 +153,7 @@ impl OverviewPlan {
         let mut plan = OverviewPlan {
             story: Arc::clone(story),
             has_clocks,
+            is_outline: closed_detail == StepDetail::Outline,
             is_authored: untold.is_some(),
             sections,
             unfolded,
@@ -216,7 +219,7 @@ impl OverviewPlan {
     }
 
     /// Whether a record sends or receives a message for which a bar stands.
-    pub(crate) fn is_in_bar(&self, id: RecordId) -> bool {
+    pub fn is_in_bar(&self, id: RecordId) -> bool {
         self.closed.contains_key(&id)
     }
 

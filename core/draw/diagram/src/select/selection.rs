@@ -151,6 +151,17 @@ impl Selection {
         self.settled(run, index, story)
     }
 
+    /// The same with what the run's author has hidden or shown.
+    pub(crate) fn with_overrides(mut self, run: &Run, index: &DiagramIndex) -> Self {
+        let overrides = Overrides::of(run);
+        if overrides == *self.overrides {
+            return self;
+        }
+        self.overrides = Arc::new(overrides);
+        let story = self.story();
+        self.settled(run, index, story)
+    }
+
     /// A copy without the steps and what they tell. Its cost does not depend on the run's length.
     pub fn without_steps(&self) -> Selection {
         Selection {

@@ -1,7 +1,6 @@
 //! The rules by which a run's selection follows from the user's choices.
 //!
-//! Two questions need a picture to be measured, so [`crate::plan`] answers them: whether the summary
-//! is clear in one row, and whether an author's run needs less than its summary in rows.
+//! Whether a selection is clear needs a picture to be measured, so the module `plan` chooses among them.
 
 use super::choices::{Choices, DetailLevel};
 use super::drawing::Drawing;
@@ -39,7 +38,7 @@ pub(crate) struct Selector<'a> {
     pub(crate) run: &'a Run,
     pub(crate) index: &'a DiagramIndex,
     story: &'a Arc<Story>,
-    choices: &'a Choices,
+    pub(crate) choices: &'a Choices,
     /// The summary of the whole run, which still has its idle lanes.
     base: Selection,
     untold: OnceCell<Vec<Stretch>>,
@@ -53,7 +52,11 @@ impl<'a> Selector<'a> {
         story: &'a Arc<Story>,
         choices: &'a Choices,
     ) -> Selector<'a> {
-        let mut base = Selection::unplanned(run, index, choices);
+        // What the user hides or shows has no part in the automatic choices, so it rearranges nothing.
+        let mut base = Selection {
+            overrides: Arc::default(),
+            ..Selection::unplanned(run, index, choices)
+        };
         if let Some((first, last)) = index.filter().and_then(RecordFilter::ends) {
             base.records = first..last + 1;
         }
@@ -90,14 +93,11 @@ impl<'a> Selector<'a> {
     }
 
     /// What the steps tell, in rows.
-    pub(crate) fn steps_in_rows(&self) -> Selection {
+    pub(crate) fn steps_in_rows(&self, closed_detail: StepDetail) -> Selection {
         let request = PlanRequest {
             story: self.story,
             open: &self.open_steps(),
-            closed_detail: match self.choices.detail {
-                DetailLevel::Overview => StepDetail::Outline,
-                _ => StepDetail::Arrows,
-            },
+            closed_detail,
             has_clocks: self.base.labels != ClockLabels::None,
             pinned: &self.pinned(),
             untold: self.is_authored().then(|| self.untold()),
@@ -142,19 +142,21 @@ impl<'a> Selector<'a> {
         selection
     }
 
-    fn is_authored(&self) -> bool {
+    pub(crate) fn is_authored(&self) -> bool {
         self.base.excerpt.is_authored(self.run)
     }
 
     /// Whether each message of the summary matters, so that rows must not leave any out.
     pub(crate) fn needs_summary(&self) -> bool {
+        let is_about_clocks =
+            self.index.hints.run.features_clocks && self.base.labels != ClockLabels::None;
         // If messages are always held, the user has chosen each one. In a run about clocks each event
         // counts, so only repetition could go.
         self.story.steps.is_empty()
             || self.choices.detail != DetailLevel::Overview
                 && (self.index.filter().is_some()
                     || self.run.scenario().setup.is_always_holding()
-                    || (self.index.hints.run.features_clocks && !self.has_repetition()))
+                    || (is_about_clocks && !self.has_repetition()))
     }
 
     /// Whether an author tells all of the summary, so that rows can keep it.
@@ -256,7 +258,12 @@ impl<'a> Selector<'a> {
         let step = |&id: &RecordId| self.story.step_at(id);
         let mut open: Vec<usize> = self.choices.open.iter().filter_map(step).collect();
         // A sentence for a part of a repetition needs its events.
-        let events = self.base.excerpt.events.iter().filter(|event| event.is_automatic());
+        let events = self
+            .base
+            .excerpt
+            .events
+            .iter()
+            .filter(|event| event.is_automatic());
         let is_inside = |&(position, id): &(usize, RecordId)| {
             let step = &self.story.steps[position];
             step.is_folded && step.first != id
@@ -287,7 +294,10 @@ impl<'a> Selector<'a> {
         let is_subject = self.index.hints.groups_are_subject;
         let is_overview = self.choices.detail == DetailLevel::Overview;
         // Only rows have a place for what happens within their shared lane.
-        let has_axis = matches!(self.choices.detail, DetailLevel::Summary | DetailLevel::EveryEvent);
+        let has_axis = matches!(
+            self.choices.detail,
+            DetailLevel::Summary | DetailLevel::EveryEvent
+        );
         if is_subject && (has_axis || self.index.filter().is_some()) {
             return true;
         }

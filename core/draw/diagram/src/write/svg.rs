@@ -7,13 +7,16 @@ pub use animation::{END_PAUSE_SECONDS, animation_frame};
 
 use crate::index::DiagramIndex;
 use crate::index::tooltips;
+use crate::scene::ArrowHitbox;
 use crate::scene::font::text_width;
 use crate::scene::theme::{ColourRole, Theme};
 use crate::scene::{Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
 use animation::Animation;
+use lightcone_base::format::format_ms;
 use lightcone_consistency::{History, describe_operation};
 use lightcone_engine::Run;
 use lightcone_execution::{ClockKind, Execution};
+use lightcone_trace::RecordKind;
 use lightcone_trace::{NONE, RecordId};
 use std::collections::BTreeMap;
 use std::fmt::{self, Write};
@@ -287,7 +290,7 @@ fn describe_part(
                 id if arrow.link => format!("data-message=\"{id}\" data-link=\"frame\""),
                 id => format!("data-message=\"{id}\""),
             };
-            (attributes, tooltips::arrow_lines(run, arrow))
+            (attributes, arrow_lines(run, arrow))
         }
     }
 }
@@ -548,4 +551,28 @@ fn unescape(text: &str) -> String {
         .replace("&gt;", ">")
         .replace("&lt;", "<")
         .replace("&amp;", "&")
+}
+
+/// The lines of an arrow's tooltip.
+fn arrow_lines(run: &Run, arrow: &ArrowHitbox) -> Vec<String> {
+    let at = |id: RecordId| format_ms(run.trace().record(id).at_us);
+    let description = match arrow.message {
+        NONE => "link-layer acknowledgement".into(),
+        id if arrow.link => format!("link-layer frame: {}", tooltips::describe_message(run, id)),
+        id => tooltips::describe_message(run, id),
+    };
+    let copy = if arrow.copy > 1 {
+        format!(", copy {}", arrow.copy)
+    } else {
+        String::new()
+    };
+    let sent = format!("sent at {}", at(arrow.origin));
+    let end = match arrow.end {
+        None => "in transit".into(),
+        Some(id) if run.trace().record(id).kind == RecordKind::Drop => {
+            format!("lost at {}", at(id))
+        }
+        Some(id) => format!("received at {}", at(id)),
+    };
+    vec![format!("{description}{copy}"), format!("{sent}, {end}")]
 }

@@ -46,7 +46,7 @@ pub(super) fn apply_speed_setting(s: &mut Viewer, value: Option<&str>) -> bool {
 /// Older links could turn the time axis. They get the rows.
 pub(super) fn apply_direction_setting(s: &mut Viewer, value: Option<&str>) -> bool {
     if value == Some("down") && s.view.detail.is_summary() {
-        s.view_mut().detail.choose_level(DetailLevel::Steps);
+        s.view_mut().detail.choose_level(DetailLevel::Rows);
     }
     value.is_none_or(|d| d == "down" || d == "right")
 }

@@ -79,10 +79,7 @@ impl Session {
             self.player.live.has_started = true;
             self.view.stop_drawing();
             // A live run scrolls.
-            if matches!(
-                self.view.detail.chosen_level(),
-                DetailLevel::Steps | DetailLevel::Overview
-            ) {
+            if self.view.detail.chosen_level().has_rows() {
                 self.view.detail.choose_level(DetailLevel::Automatic);
             }
             self.view.viewport.follow_cursor();

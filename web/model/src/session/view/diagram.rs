@@ -108,8 +108,10 @@ impl Session {
 
     /// All lanes in display order.
     pub fn lanes(&self) -> Vec<NodeId> {
-        let planned = self.current_plan().map(|selection| &selection.lanes.order[..]);
- let order = planned.unwrap_or(self.view.lane_settings.order());
+        let planned = self
+            .current_plan()
+            .map(|selection| &selection.lanes.order[..]);
+        let order = planned.unwrap_or(self.view.lane_settings.order());
         self.index().lane_order(self.run().names().len(), order)
     }
 

@@ -29,7 +29,7 @@ impl Session {
         match self.view.detail.chosen_level() {
             DetailLevel::EveryEvent => DetailLevel::EveryEvent,
             _ if !has_steps => DetailLevel::Summary,
-            DetailLevel::Automatic if self.opens_as_rows() => DetailLevel::Steps,
+            DetailLevel::Automatic if self.opens_as_rows() => DetailLevel::Rows,
             DetailLevel::Automatic => DetailLevel::Summary,
             level => level,
         }
@@ -68,10 +68,19 @@ impl Session {
             self.view.may_leave_summary(&self.document) && self.view.viewport.axis() == Axis::Story;
         match self.drawn_detail() {
             DetailLevel::EveryEvent => Some(DetailLevel::Automatic),
-            DetailLevel::Summary if has_steps => Some(DetailLevel::Steps),
-            DetailLevel::Steps => Some(DetailLevel::Overview),
+            DetailLevel::Summary if has_steps => Some(DetailLevel::Rows),
+            DetailLevel::Rows | DetailLevel::Steps => Some(DetailLevel::Overview),
             _ => None,
         }
+    }
+
+    /// Whether the rows draw rounds as bars.
+    pub fn has_bars(&self) -> bool {
+        let plan = self
+            .view
+            .planned(&self.document)
+            .and_then(|planned| planned.plan.as_ref());
+        self.drawn_detail() == DetailLevel::Overview || plan.is_some_and(|plan| plan.is_outline)
     }
 
     /// The kinds of message that the user, a guide or a link has hidden.

@@ -66,10 +66,8 @@ impl RowsState {
 
 impl Session {
     pub fn shows_rows(&self) -> bool {
-        matches!(
-            self.drawn_detail(),
-            DetailLevel::Steps | DetailLevel::Overview
-        ) && self.view.offers_rows(&self.document)
+        self.drawn_detail().has_rows()
+            && self.view.offers_rows(&self.document)
             && !is_too_long_for_rows(self)
     }
 
@@ -299,7 +297,7 @@ impl Viewer<'_> {
             ..self.choices()
         };
         let detail = automatic_detail(run, index, self.view.story.episodes(), &choices);
-        self.view_mut().rows.is_long = Some(detail == DetailLevel::Steps);
+        self.view_mut().rows.is_long = Some(detail.has_rows());
     }
 
     /// Lays out the rows again, as far as they are out of date.
@@ -352,7 +350,7 @@ impl Viewer<'_> {
             let level = if had_rows {
                 DetailLevel::Summary
             } else {
-                DetailLevel::Steps
+                DetailLevel::Rows
             };
             self.view_mut().detail.choose_level(level);
             self.view_mut().detail.before_toggle = Some(before);

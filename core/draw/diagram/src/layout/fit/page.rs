@@ -81,7 +81,7 @@ impl Candidate {
         self.missing_clocks > 0
     }
 
-    fn is_clean(&self) -> bool {
+    pub(crate) fn is_clean(&self) -> bool {
         self.fits && self.defects == 0
     }
 
@@ -116,8 +116,7 @@ impl Fitter<'_> {
             if let Some(row) = row.filter(is_better) {
                 return Some(row.view);
             }
-            // Rows along an axis can always make room for a clock.
-            if vertical.lacks_clocks() && request.orientation.is_none() && self.fits() {
+            if self.needs_axis(&vertical) {
                 return None;
             }
             if vertical.fits {
@@ -133,9 +132,15 @@ impl Fitter<'_> {
         self.vertical(false)
     }
 
-    /// The steps as rows. `None` if the run is too long for them.
+    /// The steps as rows. `None` if the run is too long for them, or its clocks have no room in them.
     pub(crate) fn fit_rows(&self) -> Option<DiagramView> {
-        Some(self.vertical(false)?.view)
+        let rows = self.vertical(false)?;
+        (!self.needs_axis(&rows)).then_some(rows.view)
+    }
+
+    /// An axis can make room for a clock where the lanes of rows are too close together.
+    fn needs_axis(&self, rows: &Candidate) -> bool {
+        rows.lacks_clocks() && self.request.orientation.is_none() && self.fits()
     }
 
     fn preset(&self) -> FigurePreset {
@@ -227,12 +232,11 @@ impl Fitter<'_> {
 
         let best = self.finish(base.clone())?;
         let is_whole_page = self.height_max_mm() >= FigureRequest::PAGE_HEIGHT_MM;
-        if !is_whole_page || self.height_max_mm().is_infinite() || best.is_passable()
-        {
+        if !is_whole_page || self.height_max_mm().is_infinite() || best.is_clean() {
             return Some(best);
         }
 
-        // More pages are better than a full one that misleads, or lacks several words.
+        // More pages are better than a full one that misleads, or lacks a word.
         let roomy = ROOMY_STYLES
             .into_iter()
             .filter_map(|style| self.repaired(with_style(&base, style), f32::MAX))

@@ -22,6 +22,7 @@ use crate::index::axis::Axis;
 use crate::layout::painter::MARK_SPACING;
 use crate::layout::view::DiagramView;
 use crate::select::drawing::Drawing;
+use crate::select::steps::KeyEvent;
 use lightcone_trace::RecordId;
 
 /// The least horizontal extent of an arrow, so that it visibly points forwards.
@@ -230,7 +231,7 @@ impl Spacing {
             .excerpt
             .events
             .iter()
-            .any(crate::KeyEvent::is_automatic)
+            .any(KeyEvent::is_automatic)
         {
             // With automatic steps, each column has a number, so a heading can give up less.
             HEADING_PADDING / 6.0

@@ -65,7 +65,7 @@ impl Tally {
         Omission {
             text: format!("{} ({count})", self.kind),
             elements: self.elements,
- is_of_events,
+            is_of_events,
         }
     }
 }
@@ -121,7 +121,8 @@ impl Drawing<'_> {
             plan.is_some_and(|plan| plan.is_in_bar(id) || plan.is_folded(id))
         };
         // The page simulates a little beyond the end, for the messages that are still in transit.
-        let end = self.trace.count_until(self.run.scenario().until_us);
+        let scenario_end = self.trace.count_until(self.run.scenario().until_us);
+        let end = scenario_end.max(self.selection.story().log.record_count());
         let records = self.records.start..self.records.end.min(end);
         for id in records.filter(|&id| !self.index.excludes(id)) {
             for message in self.trace.record(id).sent_messages() {
@@ -133,8 +134,10 @@ impl Drawing<'_> {
             }
             if let Some(kind) = self.kind_of_event(id) {
                 let tally = count(&mut events, kind);
-                let has_own_mark = self.mark_of(id).is_some_and(|mark| self.marks[mark].id == id);
- if !has_own_mark && !is_represented(id) {
+                let has_own_mark = self
+                    .mark_of(id)
+                    .is_some_and(|mark| self.marks[mark].id == id);
+                if !has_own_mark && !is_represented(id) {
                     tally.add_hidden([Element::Kind(kind.into())]);
                 }
             }
@@ -143,7 +146,9 @@ impl Drawing<'_> {
             let hidden = tallies.into_iter().filter(|tally| tally.hidden > 0);
             hidden.map(move |tally| tally.into_omission(is_of_events))
         };
-        listed(messages, false).chain(listed(events, true)).collect()
+        listed(messages, false)
+            .chain(listed(events, true))
+            .collect()
     }
 
     fn count_message(&self, tallies: &mut Vec<Tally>, id: MessageId, is_drawn: bool) {
@@ -176,7 +181,9 @@ impl Drawing<'_> {
         }
         tally.add_hidden([match overrides.hidden_messages.get(&id) {
             Some(element) => element.clone(),
-            None if kind.is_empty() || overrides.hides_kind(own_kind) => Element::Kind(own_kind.into()),
+            None if kind.is_empty() || overrides.hides_kind(own_kind) => {
+                Element::Kind(own_kind.into())
+            }
             None => Element::Kind(kind.into()),
         }]);
         let mut ends = self.index.ends_of(self.trace, id);
@@ -218,7 +225,7 @@ impl Drawing<'_> {
             Some(Omission {
                 text: self.name_processes(&nodes, adjective)?,
                 elements: Vec::from_iter(nodes.iter().map(|&node| self.process_element(node))),
- is_of_events: false,
+                is_of_events: false,
             })
         };
         let lists = [(hidden, ""), (idle, "idle ")];

@@ -77,26 +77,23 @@ impl<'a> Told<'a> {
     /// Removes the messages that bars can stand for, and returns those bars.
     pub(super) fn close_rounds(&mut self) -> BTreeMap<RecordId, Bar> {
         let effects = Effects::of(self);
-        let placed = |round: Round| Some((self.place_of_bar(&round, &effects)?, round));
-        let mut closable = Vec::from_iter(self.rounds(&effects).into_iter().filter_map(placed));
-
         // A reader would take a bar and an arrow for different kinds of message. So a kind that has
-        // to be an arrow once is always one, which may open rounds with further kinds.
-        loop {
+        // to be an arrow once is always one, and the rounds are found again without it.
+        let closable = loop {
+            let placed = |round: Round| Some((self.place_of_bar(&round, &effects)?, round));
+            let closable = Vec::from_iter(self.rounds(&effects).into_iter().filter_map(placed));
             let arrows = self.kinds_of_arrows(&closable);
-            let worthy = closable
-                .iter()
-                .filter(|(_, round)| self.is_worth_bar(round));
-            let worthy = set_of(worthy.flat_map(|(_, round)| self.kinds_of(round)));
-            let count = closable.len();
-            closable.retain(|(_, round)| {
-                let mut kinds = self.kinds_of(round);
-                kinds.all(|kind| worthy.contains(kind) && !arrows.contains(kind))
-            });
-            if closable.len() == count {
-                break;
+            let closed = set_of(closable.iter().flat_map(|(_, round)| self.kinds_of(round)));
+            if closed.is_disjoint(&arrows) {
+                break closable;
             }
-        }
+            let Told { run, trace, .. } = *self;
+            for (&end, form) in &mut self.ends {
+                if arrows.contains(run.message_kind(trace.record(end).message)) {
+                    *form = Form::Arrow;
+                }
+            }
+        };
 
         let mut bars = BTreeMap::new();
         for (place, round) in closable {
@@ -111,23 +108,24 @@ impl<'a> Told<'a> {
         round.receives.iter().map(kind)
     }
 
-    /// The kinds of the messages that arrive outside these rounds. In an overview none counts: the user
-    /// has asked for bars, and a single message that a fault or a step singles out would open them all.
+    /// The kinds of the messages that arrive outside these rounds, or in none that is worth a bar.
     fn kinds_of_arrows(&self, rounds: &[(RecordId, Round)]) -> BTreeSet<&'static str> {
-        let mut details = self.plan.sections.iter().map(|section| section.detail);
-        if details.any(|detail| detail == StepDetail::Outline) {
-            return BTreeSet::new();
-        }
         let receives = rounds.iter().flat_map(|(_, round)| &round.receives);
         let closed = set_of(receives.flat_map(|&receive| self.ends_closed_with(receive)));
         let is_arrow = |&&end: &&RecordId| {
-            self.trace.record(end).kind == RecordKind::Receive
-                && !closed.contains(&end)
+            self.trace.record(end).kind == RecordKind::Receive && !closed.contains(&end)
         };
         let arrows = self.ends.keys().filter(is_arrow);
         let delayed = self.index.delayed().iter().map(|&(message, _)| message);
         let messages = arrows.map(|&end| self.trace.record(end).message);
-        set_of(messages.chain(delayed).map(|id| self.run.message_kind(id)))
+        let mut kinds = set_of(messages.chain(delayed).map(|id| self.run.message_kind(id)));
+
+        let rounds = || rounds.iter().map(|(_, round)| round);
+        let worthy = rounds().filter(|round| self.is_worth_bar(round));
+        let worthy = set_of(worthy.flat_map(|round| self.kinds_of(round)));
+        let all = rounds().flat_map(|round| self.kinds_of(round));
+        kinds.extend(all.filter(|kind| !worthy.contains(kind)));
+        kinds
     }
 
     /// A receive, and the ends of its multicast on which nothing depends.
@@ -247,7 +245,15 @@ impl<'a> Told<'a> {
                 self.trace.record(end).kind == RecordKind::Receive
                     && self.ends.get(&end) == Some(&Form::Arrow)
             };
-            if trigger > Some(place) || self.copies_of(send).any(is_arrow) {
+            // Nor does it stand for the replies to an arrow, which would make a follower its leader.
+            let is_answered = |end: RecordId| {
+                let asker = self.trace.record(send_of(self.trace, end)).node;
+                is_arrow(end) && asker == self.trace.record(receive).node
+            };
+            if trigger > Some(place)
+                || trigger.is_some_and(is_answered)
+                || self.copies_of(send).any(is_arrow)
+            {
                 return None;
             }
         }

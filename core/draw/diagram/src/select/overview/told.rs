@@ -3,7 +3,7 @@
 use super::{OverviewPlan, StepDetail};
 use crate::index::DiagramIndex;
 use crate::index::causes::{send_of, trigger_of};
-use crate::index::folding::Unfolded;
+use crate::index::folding::{Unfolded, round_trip_of};
 use lightcone_engine::Run;
 use lightcone_engine::story::handler_of;
 use lightcone_protocol::episodes::{Episode, EpisodeId, Prominence};
@@ -58,7 +58,9 @@ impl<'a> Told<'a> {
             pending: Vec::new(),
             unclaimed: BTreeMap::new(),
         };
-        for id in run.trace().ids().filter(|&id| plan.fold_at(id).is_none()) {
+        // The page simulates a little beyond the story, for the messages that are still in transit.
+        let story = 0..plan.story.log.record_count();
+        for id in story.clone().filter(|&id| plan.fold_at(id).is_none()) {
             told.list_receive(id);
             if let Some(form) = told.wanted_form(id) {
                 told.add(id, form);
@@ -66,11 +68,13 @@ impl<'a> Told<'a> {
         }
         for &id in kept.iter().filter(|&&id| id < run.trace().len()) {
             told.add(id, Form::Arrow);
+            // Even a disk write gets a mark if it is kept, and so needs its causes.
+            told.pending.extend(told.events.get(&id));
         }
         // Bands are drawn from the first step on, whatever the steps tell.
         let bands = index.band_effects.iter();
         told.pending
-            .extend(bands.filter(|&&id| plan.story.step_at(id).is_some()));
+            .extend(bands.filter(|&&id| story.contains(&id) && plan.story.step_at(id).is_some()));
         told.add_causes();
         told.add_further_hops();
         told
@@ -158,7 +162,7 @@ impl<'a> Told<'a> {
         }
         match prominence {
             Prominence::Featured => Some(Form::Arrow),
- Prominence::Cited => Some(Form::ArrowOrBar),
+            Prominence::Cited => Some(Form::ArrowOrBar),
             _ => {
                 // Without its chip, a message would seem to be held back.
                 let is_told = self.is_cited(id) || self.opens_episode(id) || self.has_chip(id);
@@ -205,7 +209,8 @@ impl<'a> Told<'a> {
         }
         // What a client is told is the outcome, whichever round has decided it.
         let message = self.trace.message(record.message);
-        let is_for_client = self.run.role(message.from) != self.run.role(message.to) && !self.is_minor(record.message);
+        let is_for_client = self.run.role(message.from) != self.run.role(message.to)
+            && !self.is_minor(record.message);
         let Some(owner) = story.log.owner(send).filter(|_| !is_for_client) else {
             return false;
         };
@@ -307,6 +312,9 @@ impl<'a> Told<'a> {
             for receive in causes {
                 if !self.ends.contains_key(&receive) {
                     self.add_other_copies(receive);
+                    // A retry may have fetched the reply, but a fold leads back to the round trip's start.
+                    let first = round_trip_of(index, trace.record(receive).message);
+                    self.pending.extend(first.map(|id| trace.message(id).send));
                 }
                 self.add_end(receive, Form::ArrowOrBar);
             }
