@@ -14,7 +14,7 @@ const at = (page: Page, hash: string, ms: number) =>
 const routine = (page: Page) => page.getByLabel('Every event', { exact: true });
 const located = (page: Page, id: number) => page.evaluate((event) => window.lightcone.locate(event), id);
 
-test("a key, a check box and the note show every event, and a click on a group's name shows every lane", { tag: '@full-phone' }, async ({ page }) => {
+test("a key and a check box show every event, the note shows one kind, and a click on a group's name shows every lane", { tag: '@full-phone' }, async ({ page }) => {
   // This run fits the window. One that scrolls would come back at another position.
   await at(page, '#lab=raft-lock&scenario=intro-crash&r=0', 900);
   await expect(routine(page)).not.toBeChecked();
@@ -27,8 +27,10 @@ test("a key, a check box and the note show every event, and a click on a group's
   await expect(routine(page)).not.toBeChecked();
   await expect.poll(() => picture(page)).toBe(folded);
   await page.keyboard.press('Escape');
-  await page.getByRole('button', { name: /^Hidden: .*heartbeats/ }).click();
-  await expect(routine(page)).toBeChecked();
+  const heartbeats = page.getByRole('group', { name: 'Hidden' }).getByRole('button', { name: /^heartbeat \(/ });
+  await heartbeats.click();
+  await expect(heartbeats).toHaveCount(0);
+  await expect.poll(() => picture(page)).not.toBe(folded);
   if (isSmall(page)) return;
 
   await start(page, '#lab=zk-lock&scenario=intro');

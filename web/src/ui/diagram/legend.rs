@@ -36,26 +36,30 @@ pub(crate) fn Legend(
     let hidden = |entry: &HiddenEntry| {
         let show = Command::EditVisibility(VisibilityEdit::Show(entry.elements.clone()));
         html! {
-            <button title="Click to show" disabled={entry.elements.is_empty()} onclick={send(on_command, show)}>
+            <button
+                title="Click to show"
+                disabled={entry.elements.is_empty()}
+                onclick={send(on_command, show)}
+            >
                 { &entry.text }
             </button>
         }
     };
 
     html! {
-            <div class="diagram-legend">
-                <div role="group" aria-label="Legend">{ for footer.legend.iter().map(entry) }</div>
-                <p>
-                    <span>{ footer.note.remarks.join(" ") }</span>
-    if !footer.note.hidden.is_empty() {
-     <span class="hidden-list" role="group" aria-label="Hidden">
-     { "Hidden:" }
-     { for footer.note.hidden.iter().map(hidden) }
-     </span>
-     }
-                </p>
-            </div>
-        }
+        <div class="diagram-legend">
+            <div role="group" aria-label="Legend">{ for footer.legend.iter().map(entry) }</div>
+            <p>
+                <span>{ footer.note.remarks.join(" ") }</span>
+                if !footer.note.hidden.is_empty() {
+                    <span class="hidden-list" role="group" aria-label="Hidden">
+                        { "Hidden:" }
+                        { for footer.note.hidden.iter().map(hidden) }
+                    </span>
+                }
+            </p>
+        </div>
+    }
 }
 
 #[derive(Properties, PartialEq)]

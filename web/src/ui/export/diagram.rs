@@ -143,18 +143,24 @@ fn shortening_row(
             next.range = ExportRange::Steps;
             next.steps = (first as u32, last as u32);
         });
-        html! { <button {onclick}>{ "Fewer steps" }</button> }
+        html! {
+            <button {onclick}>{ "Fewer steps" }</button>
+        }
     });
     let less = s.less_detail().map(|level| {
         let onclick = send(on_command, ViewCommand::SetDetail(level));
-        html! { <button {onclick} title="Changes the diagram on screen too">{ "Less detail" }</button> }
+        html! {
+            <button {onclick} title="Changes the diagram on screen too">{ "Less detail" }</button>
+        }
     });
     if fewer.is_none() && less.is_none() {
         return Html::default();
     }
     labelled_row(
         "Too tall",
-        html! { <div class="group">{ fewer }{ less }</div> },
+        html! {
+            <div class="group">{ fewer }{ less }</div>
+        },
     )
 }
 

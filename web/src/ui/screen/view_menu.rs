@@ -83,52 +83,52 @@ pub(super) fn view_menu(
         ViewCommand::Fit,
     ];
     let items = html! {
-           <>
-               { menu_item("Search…", "/", ScreenCommand::Search { open: true }, on_command) }
-               if s.view.offers_rows(&s.document) {
-                   { checkbox("Steps as rows", s.shows_rows(), on_rows) }
-               }
-               if s.shows_rows() {
-    { checkbox("Rounds as bars", has_bars, on_bars) }
-    }
-               { checkbox("Every event", !s.view.detail.is_summary(), on_detail) }
-               if has_clocks {
-                   <div class="row">
-                       <span>{ "Clocks" }</span>
-                       <div class="segmented" role="group" aria-label="Clocks">
-                           { clock_choices(s, on_command) }
-                       </div>
-                   </div>
-               }
-               { choice_row(
+        <>
+            { menu_item("Search…", "/", ScreenCommand::Search { open: true }, on_command) }
+            if s.view.offers_rows(&s.document) {
+                { checkbox("Steps as rows", s.shows_rows(), on_rows) }
+            }
+            if s.shows_rows() {
+                { checkbox("Rounds as bars", has_bars, on_bars) }
+            }
+            { checkbox("Every event", !s.view.detail.is_summary(), on_detail) }
+            if has_clocks {
+                <div class="row">
+                    <span>{ "Clocks" }</span>
+                    <div class="segmented" role="group" aria-label="Clocks">
+                        { clock_choices(s, on_command) }
+                    </div>
+                </div>
+            }
+            { choice_row(
                        "Axis",
                        &axes,
                        s.view.viewport.axis(),
                        on_command.reform(|axis| Command::View(ViewCommand::SetAxis(axis))),
                    ) }
-               { zoom_row(zoom.map(Command::View), "Whole run", on_command) }
-               if s.view.viewport.is_zoomed() {
-                   { menu_item(
+            { zoom_row(zoom.map(Command::View), "Whole run", on_command) }
+            if s.view.viewport.is_zoomed() {
+                { menu_item(
                        "Follow the current time",
                        "f",
                        ViewCommand::FollowCursor,
                        on_command,
                    ) }
-               }
-               <hr />
-               { filters(s, on_command) }
-    if !visibility.is_empty() {
-    { menu_item("Reset what is hidden", "", reset, on_command) }
-    }
-               if let Some(layout) = layout {
-                   { layout_items(
+            }
+            <hr />
+            { filters(s, on_command) }
+            if !visibility.is_empty() {
+                { menu_item("Reset what is hidden", "", reset, on_command) }
+            }
+            if let Some(layout) = layout {
+                { layout_items(
                        layout,
                        &PanelSlot::ALL.map(|(slot, _, title)| (slot, title)),
                        on_command,
                    ) }
-               }
-           </>
-       };
+            }
+        </>
+    };
     view_menu_frame(hidden_count, items)
 }
 

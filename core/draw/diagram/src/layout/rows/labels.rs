@@ -28,11 +28,13 @@ pub(super) const CLOCK_FONT: f32 = 13.0;
 pub(super) const TAG_LINE_PX: f32 = 12.5;
 pub(super) const BAND_WIDTH: f32 = 11.0;
 const TAG_PADDING: f32 = 3.5;
+/// How far a tag on its band may hang over, as a share of the way to the band's side.
+const OVERHANG: f32 = 0.45;
 /// A tag beside its band stays this far from the next band.
 const SIDE_TAG_CLEARANCE: f32 = 8.0;
 
 /// How far a tag may be from the start of its band: one that the figure needs, and a minor one.
-const NEEDED_TAG_DELAY_MAX: f32 = 150.0;
+const NEEDED_TAG_DELAY_MAX: f32 = 240.0;
 const MINOR_TAG_DELAY_MAX: f32 = 18.0;
 /// A narrower text is never split into two lines.
 const SPLIT_WIDTH_MIN: f32 = 52.0;
@@ -60,6 +62,7 @@ const HORIZONTAL: Point = (1.0, 0.0);
 const LATE_TAG: f32 = 0.6;
 const TAG_AFTER_MARK: f32 = 26.0;
 const SECOND_LINE: f32 = 5.0;
+const OVERHANGING_TAG: f32 = 40.0;
 const TAG_OVER_LANE: f32 = 22.0;
 const TEXT_OVER_LANE: f32 = 3.0;
 /// A label whose middle lies beyond an end of its arrow reads as a note on that lane.
@@ -580,19 +583,22 @@ impl Labeller<'_> {
         // tracks of a lane may have a tag at their side.
         let tracks = drawing.lanes.tracks_around(band.lane);
         let starts_at_node = band.span[0].is_some();
-        // A side is 0 on the band, 1 to its right, and -1 to its left.
+        // A side is 0 on the band, 1 to its right, and -1 to its left. Between those, a tag that the
+        // figure needs hangs over to one side.
         let sides = [
             (0.0, true),
             (1.0, band.lane + 1 == tracks.end && starts_at_node),
             (-1.0, band.lane == tracks.start && starts_at_node),
+            (OVERHANG, band.needs_tag()),
+            (-OVERHANG, band.needs_tag()),
         ];
 
         for (side, _) in sides.into_iter().filter(|(_, is_allowed)| *is_allowed) {
-            let is_on_band = side == 0.0;
+            let is_on_band = side.abs() < 1.0;
             let mut centre_x = x + side * (width / 2.0 + BAND_WIDTH / 2.0 + 2.0);
             let mut y = top;
             if is_on_band {
-                centre_x = x
+                centre_x = centre_x
                     .min(columns.lanes_right - width / 2.0)
                     .max(width / 2.0 + 0.6);
                 y += below_mark;
@@ -610,7 +616,7 @@ impl Labeller<'_> {
                 let own_lanes = f32::from(is_on_band);
                 let reach = if is_on_band { -2.0 } else { 0.0 };
                 let mut surroundings = area.padded(reach, 0.0);
-                surroundings.centre.0 += side * SIDE_TAG_CLEARANCE;
+                surroundings.centre.0 += side.trunc() * SIDE_TAG_CLEARANCE;
                 let covered = (self.lanes_under(&surroundings) - own_lanes).max(0.0);
 
                 // Only a tag on its own band may cover other lanes. From the side, it would touch
@@ -618,7 +624,8 @@ impl Labeller<'_> {
                 let is_within_band = is_on_band && y + height <= bottom + 2.0;
                 // A tag must stand where its state holds.
                 if y < bottom && (covered == 0.0 || is_within_band) {
-                    let price = 3.0 * side.abs()
+                    let price = 3.0 * side.trunc().abs()
+                        + OVERHANGING_TAG * side.fract().abs()
                         + LATE_TAG * (y - first_y)
                         + TAG_AFTER_MARK * f32::from(y + height > next_mark_y)
                         + TAG_OVER_LANE * covered;
