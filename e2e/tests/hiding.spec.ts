@@ -17,6 +17,7 @@ test('an arrow that is hidden by a click is missing from the export, and the lis
   const [from, to] = [await place(page, sends[1]!.id), await place(page, receives[1]!.id)];
   await page.mouse.click((from.x + to.x) / 2, (from.y + to.y) / 2);
   await page.getByRole('menuitem', { name: 'Hide this' }).click();
+  await expect(page.getByRole('menu')).toHaveCount(0);
   await expect(hidden(page)).toHaveText(['message (1 of 3)']);
 
   const labels = async () => (await text(await save(page, 'SVG'))).match(/(?<=>)(tea|milk|sugar)(?=<\/text>)/g);

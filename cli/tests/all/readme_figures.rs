@@ -22,7 +22,7 @@ fn the_figures_of_the_readme_are_current() {
         ("transitions", "mesi/intro --view transitions --width=900"),
         (
             "readme",
-            "- --preset page --caption --without title,settings",
+            "- --preset page --caption --labels none --without title,settings",
         ),
     ];
     assert_eq!(README.matches(".svg)").count(), figures.len());

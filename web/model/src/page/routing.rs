@@ -118,9 +118,11 @@ impl Page {
             Command::Situation(index) => actions::trigger_situation(self, index),
             Command::Draw(command) => actions::handle_draw_command(self, command),
             Command::EditSteps(edit) => self.edit_steps(edit),
-            Command::EditVisibility(edit) => self
-                .store
-                .change(|s| crate::session::edit_visibility(s, edit)),
+            Command::EditVisibility(edit) => {
+                self.store
+                    .change(|s| crate::session::edit_visibility(s, edit));
+                self.dialogs.context_menu = None;
+            }
             Command::ToggleSwitch(name) => self.toggle_switch(name),
             Command::SetSetupField(field, json) => self.set_setup_field(field, &json),
             Command::Typed(stage, command) => self.handle_typing(stage, *command),

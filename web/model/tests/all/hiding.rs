@@ -72,6 +72,8 @@ fn a_hidden_message_is_listed_and_a_click_brings_it_back() {
     assert_eq!(payloads(&tab), ["tea", "sugar"]);
     assert_eq!(seen(&tab).hidden, ["message (1 of 3)"]);
     assert_eq!(tab.hash(), hash);
+    let marks = screen(&tab).events.into_iter();
+    assert_eq!(marks.filter(|event| !event.folded).count(), 4);
     assert_applies_everywhere(&mut tab);
 
     show(&mut tab, "message");

@@ -609,7 +609,8 @@ impl Drawing<'_> {
 
         // A step without marks gets one if any of its records matters. A timeout is the cause of
         // the other records, so it takes precedence.
-        let first_that_matters = unmarked.iter().copied().find(|&id| self.matters(id));
+        let matters = |&id: &RecordId| self.matters(id) && !self.asks_for_hidden_message(id, step);
+        let first_that_matters = unmarked.iter().copied().find(matters);
         let extra_mark = if is_timeout && self.timeout_shows_clock(first, has_marks) {
             Some(first)
         } else if has_marks {

@@ -81,6 +81,14 @@ pub(super) struct ArrowNeed {
     pub(super) sender_trail: f32,
 }
 
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) enum ItemKind {
+    Chip,
+    StartOfFold,
+    #[default]
+    Other,
+}
+
 /// Something that has a position on the axis.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Item {
@@ -117,7 +125,7 @@ pub(super) struct Item {
     pub(super) interval: Interval,
     /// How far the chips of the previous instant reach into that interval.
     pub(super) overhang: f32,
-    pub(super) is_chip: bool,
+    pub(super) kind: ItemKind,
     /// How far its instant is moved on: by a repair, or for the name of a bar or a fold.
     pub(super) push: f32,
     /// Its position, if a timeline has drawn it already.
@@ -226,7 +234,7 @@ impl<'a> Collector<'a> {
                 lane: Some(mark.lane),
                 half_width: width / 2.0,
                 is_attached: mark.is_attached,
-                is_chip: chip.is_some(),
+                kind: chip.map_or(ItemKind::Other, |_| ItemKind::Chip),
                 clock_px: mark
                     .clock
                     .as_ref()
@@ -255,7 +263,10 @@ impl<'a> Collector<'a> {
             }
         }
         for (records, _) in self.drawing.folds() {
-            self.items.push(self.item(records.start));
+            self.items.push(Item {
+                kind: ItemKind::StartOfFold,
+                ..self.item(records.start)
+            });
             self.items.push(Item {
                 push: FOLD_PX,
                 is_sequential: true,

@@ -3,7 +3,7 @@
 //! The spacing only estimates where words will stand. Most find a place without any room of their
 //! own, so a crowded axis is better spent on those that have not.
 
-use super::items::LabelNeed;
+use super::items::{ItemKind, LabelNeed};
 use super::{AxisScale, Spacing};
 use crate::layout::defects::{Defects, touched_marks};
 use crate::scene::Scene;
@@ -97,7 +97,7 @@ impl Spacing {
         let touched = touched_marks(scene);
         let mut pushed = Vec::new();
         for (position, chip) in self.items.iter().enumerate() {
-            if chip.is_chip && touched.contains(&chip.id) {
+            if chip.kind == ItemKind::Chip && touched.contains(&chip.id) {
                 let mut later = self.items.iter().enumerate().skip(position + 1);
                 let next = later.find(|(_, item)| item.lane == chip.lane && item.has_own_mark());
                 pushed.extend(next.map(|(next, _)| next));

@@ -14,8 +14,8 @@ use super::clearance::{
 use super::items::ArrowNeed;
 use super::items::LabelNeed;
 use super::items::{
-    BandNeed, Collector, HEADING_PADDING, Interval, Item, SILENCE_DELAYS_MIN, SILENCE_SHARE_MIN,
-    WORD_PADDING,
+    BandNeed, Collector, HEADING_PADDING, Interval, Item, ItemKind, SILENCE_DELAYS_MIN,
+    SILENCE_SHARE_MIN, WORD_PADDING,
 };
 use super::{AxisScale, Knot, Silence};
 use crate::index::axis::Axis;
@@ -658,6 +658,14 @@ impl PassState<'_> {
             let start_beyond = |gap: usize| self.gap_edges[gap] + self.label_px(label) - SLANT_PX;
             least = least.max(self.least_in_gaps(gaps, start_beyond));
         }
+        if item.kind == ItemKind::StartOfFold {
+            // The column would cover the last clocks.
+            least = self
+                .lanes
+                .iter()
+                .map(|lane| lane.clock_edges[1])
+                .fold(least, f32::max);
+        }
         let Some(track) = item.lane else {
             return least;
         };
@@ -771,7 +779,10 @@ impl PassState<'_> {
             let obstacle = Obstacle {
                 left: centre - item.half_width - MARK_CLEARANCE,
                 right: centre + item.half_width + MARK_CLEARANCE,
-                reach: if item.is_chip { CHIP_REACH } else { MARK_REACH },
+                reach: match item.kind {
+                    ItemKind::Chip => CHIP_REACH,
+                    _ => MARK_REACH,
+                },
             };
             self.clearance.add(track, obstacle);
             if item.clock_px > 0.0 {

@@ -4,6 +4,7 @@ use super::Drawing;
 use crate::index::changes_status;
 use crate::index::message_kinds::{LINK_LAYER, listed_kind};
 use lightcone_trace::{MessageId, Record, RecordId, RecordKind};
+use std::ops::Range;
 
 impl Drawing<'_> {
     /// The first rule that applies decides.
@@ -53,6 +54,16 @@ impl Drawing<'_> {
         };
         overrides.hidden_messages.contains_key(&id)
             || (!overrides.hidden_kinds.is_empty() && is_of_hidden_kind())
+    }
+
+    /// Whether a record is the request for a message that the user has hidden. A mark for it would look
+    /// like a local event.
+    pub(super) fn asks_for_hidden_message(&self, id: RecordId, step: &Range<RecordId>) -> bool {
+        let mut sent = step
+            .clone()
+            .flat_map(|id| self.trace.record(id).sent_messages());
+        self.trace.record(id).kind == RecordKind::Request
+            && sent.any(|message| self.is_hidden_by_user(message))
     }
 
     fn is_shown_message(&self, id: MessageId) -> bool {
