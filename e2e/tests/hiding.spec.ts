@@ -4,7 +4,7 @@ import { expect, test } from '../fixtures.ts';
 import { frames, place, records, save, scriptText, start, text } from '../helpers.ts';
 import { button, choose, chooseExport, headerCommand } from '../screen.ts';
 
-const hidden = (page: Page) => page.getByRole('group', { name: 'Hidden' }).getByRole('button');
+const hidden = (page: Page) => button(page, /^Hidden: /);
 
 test('an arrow that is hidden by a click is missing from the export, and the list brings it back', { tag: '@phone' }, async ({ page }) => {
   await start(page);
@@ -18,12 +18,12 @@ test('an arrow that is hidden by a click is missing from the export, and the lis
   await page.mouse.click((from.x + to.x) / 2, (from.y + to.y) / 2);
   await page.getByRole('menuitem', { name: 'Hide this' }).click();
   await expect(page.getByRole('menu')).toHaveCount(0);
-  await expect(hidden(page)).toHaveText(['message (1 of 3)']);
+  await expect(hidden(page)).toHaveText('Hidden: message (1 of 3)');
 
   const labels = async () => (await text(await save(page, 'SVG'))).match(/(?<=>)(tea|milk|sugar)(?=<\/text>)/g);
   expect(await labels()).toEqual(['tea', 'sugar']);
   await page.keyboard.press('Escape');
-  await hidden(page).click();
+  await choose(page, /^Hidden: /, 'message (1 of 3)');
   await expect(hidden(page)).toHaveCount(0);
   expect(await labels()).toEqual(['tea', 'milk', 'sugar']);
 });

@@ -27,9 +27,8 @@ test("a key and a check box show every event, the note shows one kind, and a cli
   await expect(routine(page)).not.toBeChecked();
   await expect.poll(() => picture(page)).toBe(folded);
   await page.keyboard.press('Escape');
-  const heartbeats = page.getByRole('group', { name: 'Hidden' }).getByRole('button', { name: /^heartbeats \(/ });
-  await heartbeats.click();
-  await expect(heartbeats).toHaveCount(0);
+  await choose(page, /^Hidden: /, /^heartbeats \(/);
+  await expect(page.locator('.hidden-list')).not.toContainText('heartbeats');
   await expect.poll(() => picture(page)).not.toBe(folded);
   if (isSmall(page)) return;
 

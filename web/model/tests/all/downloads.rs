@@ -94,6 +94,25 @@ fn an_action_that_waits_for_the_interpreter_keeps_its_time() {
 }
 
 #[test]
+fn later_clicks_do_not_discard_an_action_that_waits_for_its_code() {
+    let mut tab = open_slowly("#lab=vector-clocks");
+    for node in ["P1", "P2"] {
+        tab.act(&json!({ "crash": { "node": node } }));
+    }
+    tab.run(Command::ToggleCut);
+    finish_downloads(&mut tab, true);
+    tab.go_to_end();
+    let crashes = tab
+        .trace()
+        .into_iter()
+        .filter(|record| record["kind"] == "crash");
+    assert_eq!(
+        Vec::from_iter(crashes.map(|record| record["node"].clone())),
+        ["P1", "P2"]
+    );
+}
+
+#[test]
 #[should_panic = "the page used the part `tools` without waiting for it"]
 fn the_simulated_browser_notices_code_that_was_not_downloaded() {
     let Tab { mut page, browser } = Tab::open("#lab=vector-clocks");

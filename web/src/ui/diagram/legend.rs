@@ -2,7 +2,7 @@
 //! shows it.
 
 use crate::platform;
-use crate::ui::controls::send;
+use crate::ui::controls::{Dropdown, close_and_send};
 use lightcone_diagram::layout::legend::LegendSymbol;
 use lightcone_diagram::scene::footer::{Footer, HiddenEntry};
 use lightcone_diagram::scene::theme::Theme;
@@ -33,32 +33,37 @@ pub(crate) fn Legend(
             </span>
         }
     };
-    let hidden = |entry: &HiddenEntry| {
-        let show = Command::EditVisibility(VisibilityEdit::Show(entry.elements.clone()));
-        html! {
-            <button
-                title="Click to show"
-                disabled={entry.elements.is_empty()}
-                onclick={send(on_command, show)}
-            >
-                { &entry.text }
-            </button>
-        }
-    };
-
     html! {
         <div class="diagram-legend">
             <div role="group" aria-label="Legend">{ for footer.legend.iter().map(entry) }</div>
             <p>
                 <span>{ footer.note.remarks.join(" ") }</span>
-                if !footer.note.hidden.is_empty() {
-                    <span class="hidden-list" role="group" aria-label="Hidden">
-                        { "Hidden:" }
-                        { for footer.note.hidden.iter().map(hidden) }
-                    </span>
-                }
+                { hidden_menu(&footer.note.hidden, on_command) }
             </p>
         </div>
+    }
+}
+
+/// The whole list would take the diagram's room, so the button has only its start.
+fn hidden_menu(entries: &[HiddenEntry], on_command: &Callback<Command>) -> Html {
+    let text = match entries {
+        [] => return Html::default(),
+        [only] => format!("Hidden: {}", only.text),
+        [first, rest @ ..] => format!("Hidden: {} and {} more", first.text, rest.len()),
+    };
+    let item = |entry: &HiddenEntry| {
+        let show = Command::EditVisibility(VisibilityEdit::Show(entry.elements.clone()));
+        html! {
+            <button disabled={entry.elements.is_empty()} onclick={close_and_send(on_command, show)}>
+                { &entry.text }
+            </button>
+        }
+    };
+    html! {
+        <Dropdown {text} class="hidden-list">
+            <h3>{ "Click to show" }</h3>
+            { for entries.iter().map(item) }
+        </Dropdown>
     }
 }
 

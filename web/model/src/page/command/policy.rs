@@ -121,6 +121,11 @@ const ACTS: Policy = Policy {
     uses_script: true,
     ..CHANGES
 };
+/// A later click must not undo an action just because its code was still on its way.
+const ADDS_ACTION: Policy = Policy {
+    superseded_by: SupersededBy::None,
+    ..ACTS
+};
 const EDITS_SCRIPT: Policy = Policy {
     effect: Effect::NeedsValidScript,
     ..ACTS
@@ -223,10 +228,12 @@ impl Command {
             Command::Action(_)
             | Command::Actions(..)
             | Command::LaneRequest(..)
-            | Command::RequestFromArrow { .. } => ACTS.about(Process),
-            Command::ChangeSentMessage(..) | Command::SendAlongArrow(..) => ACTS.about(Record),
-            Command::ActionJson(_) => ACTS.about(Run),
-            Command::Situation(_) => ACTS.about(Run).in_part(Part::DETAILS),
+            | Command::RequestFromArrow { .. } => ADDS_ACTION.about(Process),
+            Command::ChangeSentMessage(..) | Command::SendAlongArrow(..) => {
+                ADDS_ACTION.about(Record)
+            }
+            Command::ActionJson(_) => ADDS_ACTION.about(Run),
+            Command::Situation(_) => ADDS_ACTION.about(Run).in_part(Part::DETAILS),
             Command::SetNetwork(..) | Command::ReplayWithNetwork(..) | Command::ToggleSwitch(_) => {
                 EDITS_SCRIPT.about(Run)
             }
