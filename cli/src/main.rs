@@ -88,6 +88,7 @@ const GROUPS: &[CommandGroup] = &[
 fn main() -> ExitCode {
     #[cfg(feature = "python")]
     python::install();
+    lightcone_diagram::scene::text::install_shaper(picture::shape_word);
     let run = || dispatch().map_or_else(Failure::report, |()| ExitCode::SUCCESS);
     match std::thread::Builder::new()
         .name("main".into())

@@ -8,7 +8,7 @@ use lightcone_cli::text_runs;
 use lightcone_diagram::FigurePreset;
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::scene::theme::Theme;
-use lightcone_diagram::write::svg::write_plain;
+use lightcone_diagram::write::svg::{escape, write_plain};
 use lightcone_export::ExportFormat;
 use lightcone_export::picture::pdf;
 use lightcone_export::picture::pdf::FontFiles;
@@ -18,9 +18,9 @@ use lightcone_export::picture::{missing_characters_warning, tex, text_warning, t
 use lightcone_scenario::Shared;
 use resvg::tiny_skia;
 use resvg::usvg::{self, fontdb};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, LazyLock, Mutex};
 
 pub(crate) const PICTURE_FORMATS: [ExportFormat; 5] = [
     ExportFormat::Svg,
@@ -69,29 +69,43 @@ fn encode_typst(scene: &Scene, theme: Theme, title: &str) -> Vec<u8> {
 
 /// Paints a line of a PDF with the system's fonts.
 fn rasterise_text(scene: &Scene, scale: f32) -> Option<Vec<u8>> {
-    static FONTS: OnceLock<Arc<fontdb::Database>> = OnceLock::new();
-    let fonts = FONTS.get_or_init(|| load_fonts(scene));
     let svg = write_plain(scene, Theme::Print, "");
-    render_svg(&svg, fonts, scale)
+    render_svg(&svg, &ALL_FONTS, scale)
         .ok()
         .map(tiny_skia::Pixmap::take)
+}
+
+/// The width in ems of a word in the system's fonts. A layout asks for the same few words very often.
+pub(crate) fn shape_word(word: &str, _bold: bool) -> Option<f32> {
+    static WIDTHS: Mutex<BTreeMap<String, Option<f32>>> = Mutex::new(BTreeMap::new());
+    let measure = || {
+        let text = format!(r#"<text font-size="1000">{}</text>"#, escape(word));
+        let svg = format!(r#"<svg xmlns="http://www.w3.org/2000/svg">{text}</svg>"#);
+        let tree = parse_svg(&svg, &ALL_FONTS).ok()?;
+        let text = *texts_in(tree.root()).first()?;
+        let is_complete = missing_glyphs(&tree).next().is_none();
+        is_complete.then(|| text.bounding_box().width() / 1000.0)
+    };
+    let mut widths = WIDTHS.lock().expect("no thread panics while it measures");
+    *widths.entry(word.into()).or_insert_with(measure)
+}
+
+/// The characters that no font has.
+fn missing_glyphs(tree: &usvg::Tree) -> impl Iterator<Item = char> {
+    texts_in(tree.root())
+        .into_iter()
+        .flat_map(usvg::Text::layouted)
+        .flat_map(|span| &span.positioned_glyphs)
+        .filter(|glyph| glyph.id.0 == 0)
+        .flat_map(|glyph| glyph.text.chars())
 }
 
 /// Names each character once, however many slides or frames have it.
 fn warn_about_missing_glyphs(tree: &usvg::Tree) {
     static WARNED: Mutex<BTreeSet<char>> = Mutex::new(BTreeSet::new());
     let mut warned = WARNED.lock().expect("no thread panics while it warns");
-    let spans = texts_in(tree.root())
-        .into_iter()
-        .flat_map(usvg::Text::layouted);
-    let boxes = spans
-        .flat_map(|span| &span.positioned_glyphs)
-        .filter(|glyph| glyph.id.0 == 0);
-    let missing = Vec::from_iter(
-        boxes
-            .flat_map(|glyph| glyph.text.chars())
-            .filter(|&c| !c.is_ascii() && warned.insert(c)),
-    );
+    let missing =
+        Vec::from_iter(missing_glyphs(tree).filter(|&c| !c.is_ascii() && warned.insert(c)));
     missing_characters_warning(&missing, ExportFormat::Png)
         .into_iter()
         .for_each(warn);
@@ -133,35 +147,42 @@ fn parse_svg(svg: &str, fonts: &Arc<fontdb::Database>) -> Result<usvg::Tree, Fai
 
 /// The bundled font, plus the system's fonts if the scene needs characters that it lacks.
 pub(crate) fn load_fonts(scene: &Scene) -> Arc<fontdb::Database> {
+    match pdf::first_missing_char(scene, REGULAR) {
+        Some(_) => Arc::clone(&ALL_FONTS),
+        None => Arc::new(bundled_fonts()),
+    }
+}
+
+fn bundled_fonts() -> fontdb::Database {
     let mut fonts = fontdb::Database::new();
     fonts.load_font_data(REGULAR.to_vec());
     fonts.load_font_data(SEMIBOLD.to_vec());
-    if pdf::first_missing_char(scene, REGULAR).is_some() {
-        let mut system = fontdb::Database::new();
-        system.load_system_fonts();
-        // Fallback takes the first face that has the character, whatever its style, so keep only
-        // regular faces, sans-serif ones of normal width first.
-        let is_plain = |face: &fontdb::FaceInfo| {
-            face.style == fontdb::Style::Normal && face.weight == fontdb::Weight::NORMAL
-        };
-        let mut faces: Vec<_> = system
-            .faces()
-            .filter(|face| is_plain(face))
-            .cloned()
-            .collect();
-        faces.sort_by_key(|face| {
-            (
-                !face.post_script_name.contains("Sans"),
-                face.monospaced,
-                face.stretch != fontdb::Stretch::Normal,
-            )
-        });
-        faces
-            .into_iter()
-            .for_each(|face| _ = fonts.push_face_info(face));
+    fonts
+}
+
+static ALL_FONTS: LazyLock<Arc<fontdb::Database>> = LazyLock::new(|| {
+    let mut system = fontdb::Database::new();
+    system.load_system_fonts();
+    // Fallback takes the first face that has the character, whatever its style, so keep only
+    // regular faces, sans-serif ones of normal width first.
+    let is_plain = |face: &&fontdb::FaceInfo| {
+        face.style == fontdb::Style::Normal && face.weight == fontdb::Weight::NORMAL
+    };
+    let mut faces = Vec::from_iter(system.faces().filter(is_plain).cloned());
+    faces.sort_by_key(|face| {
+        (
+            !face.post_script_name.contains("Sans"),
+            face.monospaced,
+            face.stretch != fontdb::Stretch::Normal,
+        )
+    });
+
+    let mut fonts = bundled_fonts();
+    for face in faces {
+        fonts.push_face_info(face);
     }
     Arc::new(fonts)
-}
+});
 
 /// Rasterises an SVG, and warns if the fonts lack a character.
 pub(crate) fn render_svg(

@@ -5,9 +5,11 @@
 
 use lightcone_diagram::write::svg::escape;
 use resvg::usvg::roxmltree::{Document, Node};
-use unicode_bidi::{BidiClass, bidi_class};
+use unicode_bidi::{Level, ParagraphBidiInfo};
 use unicode_script::{Script, UnicodeScript};
 use unicode_segmentation::UnicodeSegmentation;
+
+const RIGHT_TO_LEFT_MARK: char = '\u{200f}';
 
 /// `measure` gives the width of the only text in an SVG.
 pub fn split_texts(svg: &str, measure: &dyn Fn(&str) -> Option<f32>) -> Option<String> {
@@ -18,7 +20,7 @@ pub fn split_texts(svg: &str, measure: &dyn Fn(&str) -> Option<f32>) -> Option<S
         .descendants()
         .filter(|node| node.has_tag_name("text"))
     {
-        if text_nodes(element).any(|(_, text)| runs(text).len() > 1) {
+        if text_nodes(element).any(|(_, text)| !text.is_ascii() && runs(text) != [text]) {
             out += &svg[copied..element.range().start];
             out += &split_element(element, measure).unwrap_or_else(|| svg[element.range()].into());
             copied = element.range().end;
@@ -47,7 +49,7 @@ fn split_element(element: Node<'_, '_>, measure: &dyn Fn(&str) -> Option<f32>) -
         spans.extend(
             runs(text)
                 .into_iter()
-                .map(|run| format!("<tspan y=\"{y}\"{style}>{}</tspan>", escape(run))),
+                .map(|run| format!("<tspan y=\"{y}\"{style}>{}</tspan>", escape(&run))),
         );
     }
     let text = |x: f32, omitted: &str| {
@@ -81,18 +83,32 @@ fn attributes(element: Node<'_, '_>, omitted: &[&str]) -> String {
         .collect()
 }
 
-/// Each symbol is a run too. Right-to-left text stays whole with its numbers and symbols, because
-/// usvg reorders them.
-pub fn runs(text: &str) -> Vec<&str> {
+/// The runs of a text from left to right, as Unicode's bidirectional algorithm orders them.
+pub fn runs(text: &str) -> Vec<String> {
+    let bidi = ParagraphBidiInfo::new(text, Some(Level::ltr()));
+    let (levels, ranges) = bidi.visual_runs(0..text.len());
+    let is_mark = |c: char| matches!(c, '\u{200e}' | '\u{202a}'..='\u{202e}');
+    let mut runs = Vec::new();
+    for range in ranges {
+        let run = text[range.clone()].replace(is_mark, "");
+        if levels[range.start].is_ltr() {
+            runs.extend(runs_of_one_script(&run).into_iter().map(String::from));
+        } else {
+            // usvg orders each run again. The marks keep punctuation at its ends in place.
+            runs.push(format!("{RIGHT_TO_LEFT_MARK}{run}{RIGHT_TO_LEFT_MARK}"));
+        }
+    }
+    runs.retain(|run| !run.is_empty());
+    runs
+}
+
+/// Each symbol is a run too.
+fn runs_of_one_script(text: &str) -> Vec<&str> {
     let mut runs = Vec::new();
     let mut start = 0;
     let mut current = Script::Latin;
-    let mut is_right_to_left = false;
     for (at, grapheme) in text.grapheme_indices(true) {
         let first = grapheme.chars().next().expect("a grapheme is not empty");
-        if is_right_to_left && bidi_class(first) != BidiClass::L {
-            continue;
-        }
         let script = if grapheme.is_ascii() {
             Script::Latin
         } else {
@@ -103,7 +119,6 @@ pub fn runs(text: &str) -> Vec<&str> {
             start = at;
         }
         current = script;
-        is_right_to_left = matches!(bidi_class(first), BidiClass::R | BidiClass::AL);
     }
     runs.push(&text[start..]);
     runs

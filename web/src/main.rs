@@ -9,6 +9,7 @@ fn main() {
     platform::install_python();
     platform::install_part_loader();
     if !platform::run_if_worker() {
+        platform::install_shaper();
         wasm_bindgen_futures::spawn_local(ui::start());
     }
 }

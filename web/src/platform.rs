@@ -42,7 +42,7 @@ pub(crate) use focus::{
     use_focus,
 };
 pub(crate) use folders::{dropped_with_folders, file_of, list_files};
-pub(crate) use paint::{paint, repaint};
+pub(crate) use paint::{install_shaper, paint, repaint};
 pub(crate) use parts::{
     has_part, install_part_loader, load_all_parts_now, load_part, report_failed_start,
 };

@@ -6,7 +6,7 @@ use crate::common::{sampled_cases, scaled_cases, scaled_minimum};
 use lightcone_core::engine::run;
 use lightcone_core::labs::{LABS, parse};
 use lightcone_core::protocol::Lab;
-use lightcone_diagram::scene::font::text_width;
+use lightcone_diagram::scene::text::text_width;
 use lightcone_diagram::scene::{Rect, Shape, TextAnchor};
 use lightcone_exercises::{Edition, Exercise, ExerciseParams, Level, Question};
 use lightcone_spec::ExerciseKind;

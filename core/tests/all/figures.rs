@@ -17,7 +17,7 @@ use crate::common::{run_builtin_with_index, run_with_index, sampled_cases, scale
 use lightcone_base::clock::Relation;
 use lightcone_core::labs::LABS;
 use lightcone_core::trace::{RecordId, RecordKind};
-use lightcone_diagram::scene::font;
+use lightcone_diagram::scene::text::text_width;
 use lightcone_diagram::scene::theme::Theme;
 use lightcone_diagram::scene::{Scene, SceneItem, Shape, TextAnchor};
 use lightcone_diagram::write::svg;
@@ -41,7 +41,7 @@ fn overflowing_texts(scene: &Scene) -> Vec<String> {
         else {
             return None;
         };
-        let w = font::text_width(text, *size, *bold);
+        let w = text_width(text, *size, *bold);
         let left = match anchor {
             TextAnchor::Start => at.0,
             TextAnchor::Middle => at.0 - w / 2.0,

@@ -1,6 +1,6 @@
 //! Finds text that cannot be read in a scene. The tests of the page's model use this file too.
 
-use lightcone_diagram::scene::font;
+use lightcone_diagram::scene::text::text_width;
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
 
 /// Overlap allowed for rounding, in pixels.
@@ -20,7 +20,7 @@ pub(crate) fn text_boxes(item: &SceneItem) -> Vec<(Rect, &str)> {
     else {
         return Vec::new();
     };
-    let w = font::text_width(text, *size, *bold);
+    let w = text_width(text, *size, *bold);
     let x = match anchor {
         TextAnchor::Start => at.0,
         TextAnchor::Middle => at.0 - w / 2.0,

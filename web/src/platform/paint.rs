@@ -1,5 +1,6 @@
 //! Paints a scene on a canvas. Styles are set only when they change: that is most of the cost.
 
+use lightcone_diagram::scene::text::{self, in_reading_order};
 use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
 use lightcone_diagram::write::svg::format_number;
@@ -28,6 +29,27 @@ struct CanvasPainter<'a> {
     font_size: f32,
     is_bold: bool,
     anchor: Option<TextAnchor>,
+}
+
+fn css_font(size: f32, bold: bool) -> String {
+    let weight = if bold { 600 } else { 400 };
+    format!("{weight} {}px {FONT_FAMILY}", format_number(size))
+}
+
+/// Lets the browser measure the words that it will paint with its own fonts.
+pub(crate) fn install_shaper() {
+    /// Large enough for the rounding of widths not to matter.
+    const SIZE_PX: f32 = 100.0;
+    thread_local! {
+        static CONTEXT: Option<CanvasRenderingContext2d> = super::offscreen_canvas(1, 1).map(|(_, context)| context);
+    }
+    text::install_shaper(|word, bold| {
+        CONTEXT.with(|context| {
+            let context = context.as_ref()?;
+            context.set_font(&css_font(SIZE_PX, bold));
+            Some(context.measure_text(word).ok()?.width() as f32 / SIZE_PX)
+        })
+    });
 }
 
 /// `scale` is the device pixel ratio.
@@ -312,7 +334,7 @@ impl CanvasPainter<'_> {
                 self.set_text_style(*size, *bold, *anchor);
                 let angle = along.map_or(0.0, |(dx, dy)| f64::from(dy.atan2(dx)));
                 self.rotate(*at, angle);
-                self.draw_text(text, *at, item.ink, *halo);
+                self.draw_text(&in_reading_order(text), *at, item.ink, *halo);
                 self.rotate(*at, -angle);
             }
         }
@@ -357,9 +379,7 @@ impl CanvasPainter<'_> {
 
     fn set_text_style(&mut self, size: f32, bold: bool, anchor: TextAnchor) {
         if self.font_size != size || self.is_bold != bold {
-            let weight = if bold { 600 } else { 400 };
-            let font = format!("{weight} {}px {FONT_FAMILY}", format_number(size));
-            self.ctx.set_font(&font);
+            self.ctx.set_font(&css_font(size, bold));
             self.font_size = size;
             self.is_bold = bold;
         }

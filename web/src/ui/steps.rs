@@ -4,6 +4,7 @@ use crate::platform;
 use crate::ui::controls::{ControlProps, TextField, menu_position, send, use_size};
 use crate::ui::screen::SectionProps;
 use lightcone_base::format::format_ms;
+use lightcone_diagram::scene::text::in_reading_order;
 use lightcone_model::Model;
 use lightcone_model::features::script::ScriptCommand;
 use lightcone_model::page::command::{Command, MenuTarget};
@@ -92,7 +93,7 @@ fn render_step(
             >
                 <i class="number">{ s.step_number(index) }</i>
                 { " " }
-                <span>{ s.step_text(index) }</span>
+                <span>{ in_reading_order(&s.step_text(index)).into_owned() }</span>
             </button>
         </li>
     }
@@ -382,7 +383,7 @@ pub(crate) fn CurrentStep(
                     <i class="number">{ number }</i>
                 }
                 <p>
-                    { s.step_text(index) }
+                    { in_reading_order(&s.step_text(index)).into_owned() }
                     { " " }
                     if *has_why_link {
                         <button class="link inline" onclick={why}>{ "Why?" }</button>

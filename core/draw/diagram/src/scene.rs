@@ -5,6 +5,7 @@ pub mod font;
 pub mod footer;
 pub mod geometry;
 pub mod marks;
+pub mod text;
 pub mod theme;
 
 pub use crate::scene::geometry::{Point, Rect};

@@ -1,6 +1,7 @@
 //! The widths of characters and texts.
 
-use lightcone_diagram::scene::font::{OTHER, UNITS_PER_EM, advance, text_width};
+use lightcone_diagram::scene::font::{OTHER, UNITS_PER_EM, advance};
+use lightcone_diagram::scene::text::{text_width, width_with};
 
 #[test]
 fn the_other_characters_ascend() {
@@ -28,4 +29,18 @@ fn a_width_is_the_sum_of_the_advances() {
 fn characters_outside_the_face_have_a_width_too() {
     assert_eq!(advance('中', false), UNITS_PER_EM);
     assert_eq!(advance('\u{301}', false), 0);
+}
+
+#[test]
+fn a_shaper_measures_whole_foreign_words_and_nothing_else() {
+    let shaper = |word: &str, _| match word {
+        "Сервер" => Some(3.0),
+        "中" => None,
+        _ => panic!("{word}"),
+    };
+    let own = text_width("é 1 ", 10.0, false);
+    assert_eq!(
+        width_with(Some(shaper), "é Сервер1 中", 10.0, false),
+        own + 30.0 + 10.0
+    );
 }

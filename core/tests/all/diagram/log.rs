@@ -1,7 +1,7 @@
 //! The diagram of an imported log.
 
 use lightcone_base::random::Rng;
-use lightcone_diagram::scene::font::text_width;
+use lightcone_diagram::scene::text::text_width;
 use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Rect, Scene, SceneItem, Shape};
 use lightcone_diagram::write::svg;

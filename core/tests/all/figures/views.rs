@@ -1,5 +1,5 @@
 use crate::common::choices;
-use lightcone_diagram::scene::font::text_width;
+use lightcone_diagram::scene::text::text_width;
 use lightcone_diagram::scene::{Point, Rect, SceneItem, Shape, TextAnchor};
 use lightcone_diagram::{DetailLevel, DiagramIndex};
 use lightcone_engine::Run;

@@ -4,7 +4,8 @@ use super::lane_buttons::first_lane_button;
 use crate::ui::controls::{menu_position, send, use_size};
 use crate::ui::steps::{open_menu, remove_on_delete};
 use lightcone_diagram::scene::Point;
-use lightcone_diagram::scene::font::text_width;
+use lightcone_diagram::scene::text::in_reading_order;
+use lightcone_diagram::scene::text::text_width;
 use lightcone_diagram::{LaneHeading, Rows, StepRow};
 use lightcone_model::Model;
 use lightcone_model::page::command::{Command, MenuTarget};
@@ -253,7 +254,7 @@ fn step_button(
             { " " }
             <time style={place(*time_at)}>{ time }</time>
             for (at, line) in &row.lines {
-                <span style={place(*at)}>{ " " }{ line }</span>
+                <span style={place(*at)}>{ " " }{ in_reading_order(line).into_owned() }</span>
             }
         </button>
     }

@@ -3,8 +3,8 @@
 //! It looks only at the shapes and their owners, so it judges every layout alike.
 
 use crate::layout::painter::footprint::{Footprint, FootprintIndex};
-use crate::scene::font::text_width;
 use crate::scene::geometry::{centre, distance};
+use crate::scene::text::text_width;
 use crate::scene::theme::ColourRole;
 use crate::scene::{ArrowHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
 use lightcone_base::sort::set_of;

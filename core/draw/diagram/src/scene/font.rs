@@ -92,30 +92,24 @@ static OTHER_600: [u16; 264] = [
     313, 313, 147, 627, 876, 876, 876, 876, 876, 600, 776, 600, 600, 600, 600, 600, 912,
 ];
 
-/// The advance of a character in font units, in weight 600 if `bold` and else in weight 400.
-///
-/// Combining marks and invisible format characters advance by nothing. A character that the
-/// face lacks, and that another face will have to draw, is taken to be one em wide.
-pub fn advance(c: char, bold: bool) -> u32 {
+/// The advance of a character in font units, in weight 600 if `bold` and else in weight 400. `None` if
+/// the face lacks it.
+pub fn own_advance(c: char, bold: bool) -> Option<u32> {
     let (ascii, other) = if bold {
         (&ASCII_600, &OTHER_600)
     } else {
         (&ASCII_400, &OTHER_400)
     };
     if (' '..='~').contains(&c) {
-        return u32::from(ascii[c as usize - 0x20]);
+        return Some(ascii[c as usize - 0x20].into());
     }
-    match OTHER.binary_search(&c) {
-        Ok(i) => u32::from(other[i]),
-        Err(_) if is_zero_width(c) => 0,
-        Err(_) => UNITS_PER_EM,
-    }
+    OTHER.binary_search(&c).ok().map(|i| other[i].into())
 }
 
-/// The width of a line of text in pixels at a font size of `size_px` pixels.
-pub fn text_width(text: &str, size_px: f32, bold: bool) -> f32 {
-    let units: u32 = text.chars().map(|c| advance(c, bold)).sum();
-    units as f32 * size_px / UNITS_PER_EM as f32
+/// The same for any character. Combining marks and invisible format characters advance by nothing. Any
+/// other that the face lacks is taken to be one em wide.
+pub fn advance(c: char, bold: bool) -> u32 {
+    own_advance(c, bold).unwrap_or_else(|| if is_zero_width(c) { 0 } else { UNITS_PER_EM })
 }
 
 /// Whether renderers give a character outside the face no width of its own.

@@ -3,7 +3,7 @@
 //! During playback, that is mostly a strip at the cursor. A live diagram also scrolls. Its finished
 //! part then stays as it is, so the page moves those pixels and paints only the two ends.
 
-use crate::scene::font::text_width;
+use crate::scene::text::text_width;
 use crate::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
 
 /// How many removed items in a row are recognised as such. With more, the area is only larger than

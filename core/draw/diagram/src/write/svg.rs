@@ -8,7 +8,7 @@ pub use animation::{END_PAUSE_SECONDS, animation_frame};
 use crate::index::DiagramIndex;
 use crate::index::tooltips;
 use crate::scene::ArrowHitbox;
-use crate::scene::font::text_width;
+use crate::scene::text::{in_reading_order, text_width};
 use crate::scene::theme::{ColourRole, Theme};
 use crate::scene::{Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
 use animation::Animation;
@@ -515,7 +515,7 @@ fn write_shape(out: &mut String, item: &SceneItem, ink: &str, paper: &str) {
                 let degrees = format_number(dy.atan2(dx).to_degrees());
                 let _ = write!(out, r#" transform="rotate({degrees} {x} {y})""#);
             }
-            let _ = writeln!(out, ">{}</text>", escape(text));
+            let _ = writeln!(out, ">{}</text>", escape(&in_reading_order(text)));
             return;
         }
     };

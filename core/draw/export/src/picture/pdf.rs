@@ -11,6 +11,7 @@ use super::Page;
 use super::{HALO_WIDTH, HATCH_WIDTH, anchor_fraction, hatch_lines, points_per_unit};
 use flate2::{Compression, write::ZlibEncoder};
 use lightcone_diagram::scene::font;
+use lightcone_diagram::scene::text::text_width;
 use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
 use pdf_writer::types::{
@@ -584,7 +585,7 @@ impl PdfPainter<'_> {
         };
         let codes = face.encode(text);
         let (dx, dy) = along.unwrap_or((1.0, 0.0));
-        let anchor_offset = font::text_width(text, *size, *bold) * anchor_fraction(*anchor);
+        let anchor_offset = text_width(text, *size, *bold) * anchor_fraction(*anchor);
         // The page's y axis points down here, but the glyphs' points up, so the matrix flips them.
         let matrix = [
             dx,

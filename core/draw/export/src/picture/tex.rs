@@ -9,7 +9,7 @@ use super::{
     tex_escape,
 };
 use crate::to_single_line;
-use lightcone_diagram::scene::font;
+use lightcone_diagram::scene::text::text_width;
 use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
 use lightcone_diagram::write::svg::format_number;
@@ -248,7 +248,7 @@ impl TikzWriter {
                 if !alpha.is_empty() {
                     let _ = write!(options, ",text {}", alpha.trim_start_matches(','));
                 }
-                let max_width = self.format_length(font::text_width(text, *size, *bold).max(1.0));
+                let max_width = self.format_length(text_width(text, *size, *bold).max(1.0));
                 let command = if *halo { "lchalo" } else { "lctext" };
                 let weight = if *bold { 'b' } else { 'm' };
                 let place = format!("{},{}", self.format_length(at.0), self.format_length(at.1));

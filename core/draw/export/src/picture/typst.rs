@@ -7,7 +7,7 @@ use super::{
     HALO_WIDTH, HATCH_WIDTH, anchor_fraction, angle_degrees, hatch_lines, points_per_unit,
 };
 use crate::{is_control_or_line_break, to_single_line};
-use lightcone_diagram::scene::font;
+use lightcone_diagram::scene::text::{in_reading_order, text_width};
 use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape};
 use lightcone_diagram::write::svg::format_number;
@@ -292,12 +292,12 @@ impl TypstWriter {
                     let _ = write!(options, ", turn: {}deg", format_number(angle));
                 }
 
-                let max_width = self.format_length(font::text_width(text, *size, *bold).max(1.0));
+                let max_width = self.format_length(text_width(text, *size, *bold).max(1.0));
                 let [x, y] = self.coordinates(*at);
                 format!(
                     "  words({x}, {y}, {}, {max_width}, {ink}, {}{options})\n",
                     self.format_length(*size),
-                    quote(text)
+                    quote(&in_reading_order(text))
                 )
             }
         }

@@ -1,6 +1,6 @@
 //! The label with an event's name and clock, and the room that it takes.
 
-use crate::scene::font::text_width;
+use crate::scene::text::text_width;
 pub(crate) use crate::select::drawing::Clock;
 use crate::select::drawing::Drawing;
 

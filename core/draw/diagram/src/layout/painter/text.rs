@@ -1,7 +1,7 @@
 //! How text looks, and how much of it fits.
 
 use super::{LABEL_FONT, NAME_FONT, SMALL_FONT};
-use crate::scene::font::{UNITS_PER_EM, advance, text_width};
+use crate::scene::text::text_width;
 use crate::scene::theme::ColourRole;
 use crate::scene::{Point, SceneItem, Shape, TextAnchor};
 use lightcone_trace::hints::Hue;
@@ -130,12 +130,12 @@ impl Font {
 
     /// The longest start of a text that fits into `available_px` pixels.
     pub(crate) fn fitting_prefix(self, text: &str, available_px: f32) -> &str {
-        let mut units = 0;
-        let overflow = text.find(|c| {
-            units += advance(c, self.bold);
-            units as f32 * self.size / UNITS_PER_EM as f32 > available_px
-        });
-        &text[..overflow.unwrap_or(text.len())]
+        if self.width(text) <= available_px {
+            return text;
+        }
+        let starts = Vec::from_iter(text.char_indices().map(|(at, _)| at));
+        let fitting = starts.partition_point(|&end| self.width(&text[..end]) <= available_px);
+        &text[..starts.get(fitting.saturating_sub(1)).copied().unwrap_or(0)]
     }
 }
 

@@ -11,8 +11,8 @@ use crate::layout::painter::{
     BAND_FONT, CHIP_GAP, LABEL_FONT, MARK_SPACING, SMALL_FONT, chip_width,
 };
 use crate::layout::view::DiagramView;
-use crate::scene::font::text_width;
 use crate::scene::geometry::Orientation;
+use crate::scene::text::text_width;
 use crate::select::drawing::{Drawing, Transmission};
 use lightcone_base::shared_map::SharedMap;
 use lightcone_engine::Run;

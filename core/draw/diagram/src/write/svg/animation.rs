@@ -5,8 +5,8 @@
 //! from 0 to 1. Viewers without animation show the complete picture.
 
 use super::{format_number, format_pair, format_points, line_attributes};
-use crate::scene::font::text_width;
 use crate::scene::geometry::{lerp, point_on_path};
+use crate::scene::text::text_width;
 use crate::scene::theme::{ColourRole, Theme};
 use crate::scene::{Point, Rect, Scene, SceneItem, Shape, ShapeOwner, TextAnchor};
 use std::fmt::Write;

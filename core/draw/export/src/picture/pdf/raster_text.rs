@@ -5,7 +5,7 @@
 //! copying.
 
 use super::{FontFiles, TextKey, anchor_fraction, deflate};
-use lightcone_diagram::scene::font::text_width;
+use lightcone_diagram::scene::text::text_width;
 use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Rect, Scene, SceneItem, Shape};
 use pdf_writer::{Filter, Pdf, Ref};
@@ -43,7 +43,7 @@ impl RasterText {
             anchor,
             text,
         } = key;
-        // The widths of foreign characters are only estimates, so leave room.
+        // Letters may reach beyond their advances, so leave room.
         let w = (text_width(text, size, bold) * 1.3 + 2.0 * size).ceil();
         let h = (2.0 * size).ceil();
         let at = (
