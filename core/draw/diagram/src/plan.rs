@@ -114,6 +114,10 @@ fn clearest_rows(selector: &Selector) -> Selection {
     let may_have_bars = choices.detail != DetailLevel::Steps && choices.labels == ClockLabels::None;
     let bars = may_have_bars.then_some(Some(StepDetail::Outline));
 
+    if summary.is_none() && bars.is_none() {
+        return selector.steps_in_rows(StepDetail::Arrows);
+    }
+
     let mut passable = None;
     let mut others = Vec::new();
     for detail in summary

@@ -127,9 +127,14 @@ impl Fitter<'_> {
         too_tall
     }
 
-    /// How clear the rows are. `None` if the run is too long for them.
+    /// How clear the rows are on a page. `None` if the run is too long for them. The screen waits for
+    /// this after each edit, so it tries fewer styles than a figure.
     pub(crate) fn judge_rows(&self) -> Option<Candidate> {
-        self.vertical(false)
+        let view = self.view_in_rows(false);
+        let plain_height = self.height(&view)?;
+        let room = self.room(&view, plain_height);
+        let on_page = self.best_on_page(&view, plain_height, room, Candidate::is_clean);
+        on_page.or_else(|| self.repaired(with_style(&view, SECOND_PAGE_STYLE), f32::MAX))
     }
 
     /// The steps as rows. `None` if the run is too long for them, or its clocks have no room in them.
@@ -208,7 +213,7 @@ impl Fitter<'_> {
         self.preset().width() * self.preset().type_pt() / type_pt
     }
 
-    fn vertical(&self, omits_sentences: bool) -> Option<Candidate> {
+    fn view_in_rows(&self, omits_sentences: bool) -> DiagramView {
         let mut base = self.view.clone();
         base.orientation = Orientation::Down;
         base.width = match self.request.size {
@@ -229,7 +234,11 @@ impl Fitter<'_> {
                 .units(base.axis, run.trace(), last)
                 .max(base.from + 1.0);
         }
+        base
+    }
 
+    fn vertical(&self, omits_sentences: bool) -> Option<Candidate> {
+        let base = self.view_in_rows(omits_sentences);
         let best = self.finish(base.clone())?;
         let is_whole_page = self.height_max_mm() >= FigureRequest::PAGE_HEIGHT_MM;
         if !is_whole_page || self.height_max_mm().is_infinite() || best.is_clean() {
@@ -272,14 +281,15 @@ impl Fitter<'_> {
         page - (self.figure(view).scene.height - height)
     }
 
-    /// Takes the most generous style that has room, and repairs the figure. If defects or curves remain, a
-    /// tighter one may leave more room for the repair. A figure rather grows than drops a clock.
-    fn finish(&self, view: DiagramView) -> Option<Candidate> {
-        let plain_height = self.height(&view)?;
-        if self.height_max_mm().is_infinite() {
-            return self.finish_without_page(view, plain_height);
-        }
-        let room = self.room(&view, plain_height);
+    /// Takes the most generous style that has room, and repairs the figure. Unless that `suffices`, a
+    /// tighter one may leave more room for the repair. `None` if no style has room.
+    fn best_on_page(
+        &self,
+        view: &DiagramView,
+        plain_height: f32,
+        room: f32,
+        suffices: fn(&Candidate) -> bool,
+    ) -> Option<Candidate> {
         let share_of_page = self.height_max_mm() / FigureRequest::PAGE_HEIGHT_MM;
         let mut best: Option<Candidate> = None;
         let styles = STYLES.into_iter().filter(|&(style, fill_max)| {
@@ -288,15 +298,26 @@ impl Fitter<'_> {
             let fits = |height: f32| height <= share * room;
             // More spacing cannot make a figure shorter, so that needs no layout.
             let may_fit = style.spacing < Style::PLAIN.spacing || fits(plain_height);
-            may_fit && self.height(&with_style(&view, style)).is_some_and(fits)
+            may_fit && self.height(&with_style(view, style)).is_some_and(fits)
         });
         for (style, _) in styles.take(STYLES_TRIED_MAX) {
-            let next = self.repaired(with_style(&view, style), room);
+            let next = self.repaired(with_style(view, style), room);
             best = best.into_iter().chain(next).min_by_key(rank);
-            if best.as_ref().is_some_and(Candidate::is_tidy) {
+            if best.as_ref().is_some_and(suffices) {
                 break;
             }
         }
+        best
+    }
+
+    /// A figure rather grows than drops a clock.
+    fn finish(&self, view: DiagramView) -> Option<Candidate> {
+        let plain_height = self.height(&view)?;
+        if self.height_max_mm().is_infinite() {
+            return self.finish_without_page(view, plain_height);
+        }
+        let room = self.room(&view, plain_height);
+        let best = self.best_on_page(&view, plain_height, room, Candidate::is_tidy);
         let best = self.with_all_clocks(&view, best)?;
         if best.fits || best.defects == 0 {
             return Some(best);
