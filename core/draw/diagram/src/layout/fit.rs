@@ -471,8 +471,10 @@ impl<'a> Fitter<'a> {
             };
             canvases.extend((largest.rows + 1..=rows_max).map(|rows| Canvas { rows, ..largest }));
         }
-        // A slide cannot grow, so its type shrinks before a clock is dropped.
-        if self.request.size == FigureSize::Preset(FigurePreset::Slide) && self.has_clocks() {
+        // A slide cannot grow, so its type shrinks before a clock is dropped. A user who has fixed the
+        // direction keeps the type's size, and is told about the clocks.
+        let is_slide = self.request.size == FigureSize::Preset(FigurePreset::Slide);
+        if is_slide && self.has_clocks() && self.request.orientation.is_none() {
             let row_min = row_height(&self.lanes(), self.lane_spacings()[1]);
             canvases.extend(CROWDED_SLIDE_ZOOMS.map(|zoom| {
                 let width = largest.width * zoom;
