@@ -222,7 +222,11 @@ impl<'a, T: LoggedItem> DeliveryLog<'a, T> {
         }
         for delivery in shown {
             let id = delivery.item.id();
-            chips.push(Chip::new(&names[&id], ChipStyle::Filled, hues.of(id)));
+            chips.push(Chip::new(
+                &names[&id],
+                ChipStyle::Filled,
+                hues.of_named(id, &names[&id]),
+            ));
         }
         chips
     }

@@ -82,6 +82,11 @@ impl ItemHues {
     pub fn of(&self, id: ItemId) -> Hue {
         item_hue(id, self.0.get(&id).copied().unwrap_or(self.0.len()))
     }
+
+    /// The same for an item whose name may be that of a colour.
+    pub fn of_named(&self, id: ItemId, name: &str) -> Hue {
+        Hue::named(name).unwrap_or(self.of(id))
+    }
 }
 
 /// The explanations of the letters that items have got since the last call.
@@ -90,16 +95,17 @@ pub fn take_letters(held: &mut HeldBack) -> Vec<SummaryHint> {
 }
 
 impl HeldBack {
-    /// Looks up an item. A new one gets `name` and the next colour.
+    /// Looks up an item. A new one gets `name`, and the colour of that name or else the next.
     pub fn introduce(&mut self, id: ItemId, name: impl FnOnce() -> String) -> Item {
-        let hue = item_hue(id, self.items.len());
-        self.items
-            .entry(id)
-            .or_insert_with(|| Item {
-                name: distinct_chip_text(&mut self.short_texts, &name()),
-                hue,
-            })
-            .clone()
+        let next_hue = item_hue(id, self.items.len());
+        let new_item = || {
+            let name = name();
+            Item {
+                hue: Hue::named(&name).unwrap_or(next_hue),
+                name: distinct_chip_text(&mut self.short_texts, &name),
+            }
+        };
+        self.items.entry(id).or_insert_with(new_item).clone()
     }
 
     pub fn item(&self, id: ItemId) -> Option<&Item> {

@@ -39,6 +39,22 @@ impl Hue {
         ][index % 6]
     }
 
+    /// The colour that a name stands for, or the nearest one. A message called "red" must not be blue.
+    pub fn named(name: &str) -> Option<Hue> {
+        Some(match name.to_ascii_lowercase().as_str() {
+            "red" => Hue::Red,
+            "green" => Hue::Green,
+            "blue" => Hue::Blue,
+            "yellow" | "orange" | "amber" | "brown" => Hue::Amber,
+            "magenta" | "pink" => Hue::Magenta,
+            "purple" | "violet" => Hue::Purple,
+            "teal" | "cyan" => Hue::Teal,
+            "grey" | "gray" | "white" => Hue::Grey,
+            "black" => Hue::Black,
+            _ => return None,
+        })
+    }
+
     /// The colour of a log entry with a cell's tone. There is one more tone than there are colours
     /// of items.
     pub const fn of_entry(tone: u8) -> Hue {

@@ -332,7 +332,7 @@ impl HintTable {
             return;
         }
         let text = shorten(&run.screen_label(id), CHIP_CHARS_MAX);
-        let next_hue = Hue::of_item(self.chip_hues.len());
+        let next_hue = Hue::named(&text).unwrap_or(Hue::of_item(self.chip_hues.len()));
         let hue = *self.chip_hues.entry(text.clone()).or_insert(next_hue);
         hints.chip = Some((text, hue));
     }
@@ -341,6 +341,9 @@ impl HintTable {
     fn kind_hue(&mut self, kind: &'static str) -> Hue {
         if kind == UNNAMED_KIND {
             return Hue::Black;
+        }
+        if let Some(hue) = Hue::named(kind) {
+            return hue;
         }
         if let Some(position) = self.message_kinds.iter().position(|known| *known == kind) {
             return Hue::of_kind(position);

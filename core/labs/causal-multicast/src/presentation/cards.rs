@@ -35,7 +35,11 @@ pub(super) fn cards(
 
 fn card(ctx: &Ctx, disk: &Disk, hues: &ItemHues) -> Card {
     let item = |message: &Message, style| {
-        CardItem::new(&message.name(&ctx.names), style, hues.of(message.id()))
+        CardItem::new(
+            &message.name(&ctx.names),
+            style,
+            hues.of_named(message.id(), &message.name(&ctx.names)),
+        )
     };
     let delivered = latest_deliveries(disk).map(|message| item(message, ItemStyle::Filled));
     let held = disk

@@ -103,8 +103,12 @@ fn buffers_panel(
                 message.name(&ctx.names),
                 format_vector(&message.timestamp)
             );
-            let held = Chip::new(text, ChipStyle::Soft, hues.of(message.id()))
-                .with_question(Topic::Held.about(me, i));
+            let held = Chip::new(
+                text,
+                ChipStyle::Soft,
+                hues.of_named(message.id(), &message.name(&ctx.names)),
+            )
+            .with_question(Topic::Held.about(me, i));
 
             let mut awaited = Vec::new();
             for missing in missing_dependencies(&disk.vector, message) {

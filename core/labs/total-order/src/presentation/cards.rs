@@ -42,7 +42,11 @@ fn card(ctx: &Ctx, durable: &Durable, hues: &ItemHues) -> Card {
     let count = durable.delivered_count as usize;
     let delivered = durable.recent_deliveries.iter().rev().map(|message| {
         let name = message.name(&ctx.names);
-        CardItem::new(&name, ItemStyle::Filled, hues.of(message.id()))
+        CardItem::new(
+            &name,
+            ItemStyle::Filled,
+            hues.of_named(message.id(), &message.name(&ctx.names)),
+        )
     });
     let card = Card::new(WIDTH_EM, 3)
         .with_row(clock_row(durable))
@@ -73,7 +77,11 @@ fn queue_row(ctx: &Ctx, durable: &Durable, hues: &ItemHues) -> CardRow {
             None if ctx.setup.sequencer => name,
             None => format!("{name} @{}", message.timestamp),
         };
-        CardItem::new(&text, ItemStyle::Outlined, hues.of(message.id()))
+        CardItem::new(
+            &text,
+            ItemStyle::Outlined,
+            hues.of_named(message.id(), &message.name(&ctx.names)),
+        )
     });
     CardRow::list("queue", durable.queue.len(), items)
 }

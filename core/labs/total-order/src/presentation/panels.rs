@@ -255,8 +255,12 @@ fn queue_cell(ctx: &Ctx, me: NodeId, durable: &Durable, hues: &ItemHues) -> Vec<
             ),
         };
         chips.push(
-            Chip::new(text, ChipStyle::Soft, hues.of(message.id()))
-                .with_question(Topic::Held.about(me, i)),
+            Chip::new(
+                text,
+                ChipStyle::Soft,
+                hues.of_named(message.id(), &message.name(&ctx.names)),
+            )
+            .with_question(Topic::Held.about(me, i)),
         );
     }
     let more = durable.queue.len().saturating_sub(ROWS_MAX);
