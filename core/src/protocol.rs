@@ -14,6 +14,7 @@ pub use lightcone_protocol::{
 pub mod episodes {
     #[doc(inline)]
     pub use lightcone_protocol::episodes::{
-        Clause, Episode, EpisodeId, EpisodeKind, EpisodeLog, Narrator, Prominence, Wording,
+        Clause, Episode, EpisodeId, EpisodeKind, EpisodeLog, NamedValue, Narrator, Prominence,
+        Wording,
     };
 }

@@ -11,6 +11,7 @@ mod paper;
 mod screen;
 mod steps;
 mod system;
+mod values;
 pub(crate) mod views;
 
 use crate::common::{run_builtin_with_index, run_with_index, sampled_cases, scaled_minimum};

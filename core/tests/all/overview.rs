@@ -319,7 +319,7 @@ fn track<'a>(scene: &'a Scene, label: &str) -> Vec<&'a str> {
     };
     let ((x, y), _) = texts().find(|(_, text)| *text == label).expect(label);
     let mut words: Vec<_> = texts()
-        .filter(|(at, text)| at.0 > x && (at.1 - y).abs() < 4.0 && *text != "hit")
+        .filter(|(at, text)| at.0 > x && (at.1 - y).abs() < 4.0 && !text.starts_with("hit"))
         .collect();
     words.sort_by(|a, b| a.0.0.total_cmp(&b.0.0));
     words.into_iter().map(|(_, text)| text).collect()

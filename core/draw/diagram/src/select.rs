@@ -16,4 +16,5 @@ pub(crate) mod selection;
 pub(crate) mod selector;
 pub(crate) mod steps;
 pub(crate) mod transcript;
+pub(crate) mod values;
 pub(crate) mod words;

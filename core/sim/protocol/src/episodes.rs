@@ -10,7 +10,9 @@ mod faults;
 mod log;
 mod wording;
 
-pub use clause::{Clause, PlacedClause, Sentence, with_terse_form, write_placed, write_sentences};
+pub use clause::{
+    Clause, NamedValue, PlacedClause, Sentence, with_terse_form, write_placed, write_sentences,
+};
 pub use faults::FaultState;
 pub use log::{
     Episode, EpisodeId, EpisodeKind, EpisodeLog, EpisodeMap, Prominence, has_own_lanes,

@@ -282,7 +282,8 @@ fn the_line_to_a_violation_starts_at_its_ring() {
 fn a_request_that_reaches_a_busy_bus_has_its_own_label() {
     let scene = scene("lab mesi; C1 write x 1 & C3 read y", RIGHT);
     // The others are in their boxes.
-    assert_eq!(heights(&scene, "BusRd y").len(), 2);
+    assert_eq!(heights(&scene, "BusRd y waits").len(), 1);
+    assert_eq!(heights(&scene, "BusRd y").len(), 1);
     assert_eq!(heights(&scene, "BusRdX x").len(), 1);
 }
 

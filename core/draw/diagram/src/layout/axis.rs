@@ -362,6 +362,7 @@ impl<'a> RunRow<'a> {
             self.draw_clocks();
             self.label_bands();
         }
+        self.draw_values();
         self.draw_selection_letters();
         let shown_callouts = self.draw_steps();
         self.label_bars();

@@ -311,7 +311,12 @@ impl Painter {
         style: Font,
         cost_max: f32,
     ) -> bool {
-        let Size { w, h } = self.text_size(text, style);
+        let places = self.places_at_mark(at, self.text_size(text, style));
+        self.write_cheapest(places, cost_max, text, style.with_halo())
+    }
+
+    /// The places just above and below a point on a lane, with their penalties.
+    pub(crate) fn places_at_mark(&self, at: Point, Size { w, h }: Size) -> Vec<(Rect, f32)> {
         let offset = self.band_half() + 2.5;
         let bounds = self.placer.bounds;
         let centred = (at.0 - w / 2.0).min(bounds.right() - w - 0.1).max(bounds.x);
@@ -328,7 +333,7 @@ impl Painter {
         let places = xs.into_iter().flat_map(|(x, x_penalty)| {
             rows.map(|(y, y_penalty)| (Rect { x, y, w, h }, x_penalty + y_penalty))
         });
-        self.write_cheapest(places, cost_max, text, style.with_halo())
+        places.collect()
     }
 
     /// The places of the texts that a line across the lanes would touch.

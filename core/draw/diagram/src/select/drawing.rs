@@ -674,7 +674,7 @@ impl Drawing<'_> {
     fn merge_into_mark(&mut self, id: RecordId, first_mark: usize) {
         let kind = self.trace.record(id).kind;
         let hints = self.hints(id).cloned().unwrap_or_default();
-        let default_note = self.default_note(id);
+        let note = self.value_at(id).or(hints.note).or(self.default_note(id));
 
         let step_marks = &mut self.marks[first_mark..];
         let position = step_marks
@@ -691,7 +691,7 @@ impl Drawing<'_> {
             host.shared.push(id);
         }
 
-        host.note = hints.note.or(default_note).or(host.note.take());
+        host.note = note.or(host.note.take());
         // Of several entries that are committed at once, the last says the most.
         host.callout = hints.callout.or(host.callout.take());
         host.column = host.column.take().or(hints.column);
@@ -826,7 +826,7 @@ impl Drawing<'_> {
             chip: chip.map(|(text, _)| text),
             is_attached: false,
             clock: None,
-            note: hints.note.or(self.fallback_note(id, lane)),
+            note: (self.value_at(id).or(hints.note)).or(self.fallback_note(id, lane)),
             callout: hints.callout,
             column: hints.column,
             bar: None,

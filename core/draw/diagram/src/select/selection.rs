@@ -7,6 +7,7 @@ use super::lanes::{LaneSelection, Lanes, idle_lanes};
 use super::overrides::Overrides;
 use super::overview::OverviewPlan;
 use super::pointer::Pointer;
+use super::values::Values;
 use super::words::PhraseLog;
 use crate::index::message_kinds::LINK_LAYER;
 use crate::index::{DiagramIndex, TrackRow};
@@ -29,6 +30,7 @@ const UNCROWDED_LANES_MAX: usize = 5;
 #[derive(Clone, Debug)]
 pub struct Hindsight {
     pub(crate) story: Arc<Story>,
+    pub(crate) values: Arc<Values>,
     /// The folded messages, each with its kind.
     pub(crate) folds: BTreeMap<MessageId, &'static str>,
     /// The short chips that would stand for several things.
@@ -201,6 +203,12 @@ impl Selection {
     /// Finds the idle lanes and what is hidden, once all else is decided.
     pub(super) fn settled(mut self, run: &Run, index: &DiagramIndex, story: Arc<Story>) -> Self {
         let mut hindsight = Hindsight {
+            values: Arc::new(Values::of(
+                run,
+                index,
+                &story,
+                self.excerpt.is_authored(run),
+            )),
             story,
             folds: BTreeMap::new(),
             ambiguous_chips: Arc::clone(&index.hints.summary.ambiguous_chips),
@@ -242,6 +250,12 @@ impl Selection {
     pub(crate) fn story(&self) -> Arc<Story> {
         let story = self.hindsight.as_ref().map(|known| &known.story);
         story.cloned().unwrap_or_default()
+    }
+
+    /// `None` while the run grows, and for a diagram of every event, which has no room for them.
+    pub(crate) fn values(&self) -> Option<&Values> {
+        let known = self.hindsight.as_ref()?;
+        self.folded.then_some(&known.values)
     }
 
     /// Whether only the index's foreground can have marks.
@@ -295,6 +309,11 @@ impl Selection {
         pinned: &[RecordId],
     ) -> Vec<MessageId> {
         let mut all = pointer.evidence.clone();
+        all.extend(
+            self.values()
+                .into_iter()
+                .flat_map(|values| &values.messages),
+        );
         if pointer.draws_proof {
             all.extend(pointer.cut.iter().flat_map(|cut| &cut.backwards));
             for hop in pointer.causal_path(trace).windows(2) {

@@ -27,6 +27,8 @@ pub(crate) struct Hints {
     unanswered: BTreeMap<NodeId, VecDeque<bool>>,
     /// The messages of the requests with such a vector.
     typed: BTreeSet<MessageId>,
+    /// The first `put` of each key with its full label, until a second one makes its value matter.
+    first_puts: BTreeMap<Arc<str>, Option<Hint>>,
     /// Those of the current record.
     summary_hints: Vec<SummaryHint>,
 }
@@ -91,6 +93,7 @@ impl Hints {
         let write = format!("{prefix}{}", write_label(version));
         match self.dependency(version) {
             Some(earlier) => {
+                let earlier = earlier.replacen('=', " = ", 1);
                 MessageHint::new(hue).saying(&[&format!("{write}, after {earlier}"), &write])
             }
             None => MessageHint::new(hue).saying(&[&write]),
@@ -135,6 +138,27 @@ impl Hints {
             text = format!("{text} {}", format_vector(deps));
         }
         MessageHint::new(hue).saying(&[&text])
+    }
+
+    /// Labels the request that has become a write. The key says enough while it has only one value.
+    fn describe_write_request(&mut self, cx: &Cx<'_>, version: &Version, hints: &mut Vec<Hint>) {
+        let Some((id, Message::Ask { question, deps, .. })) = cx.trigger() else {
+            return;
+        };
+        let hue = self.introduce(version).hue;
+        let short = Hint::Message(id, self.request_hint(id, question, deps, hue));
+        if version.value.is_none() || self.typed.contains(&id) {
+            return hints.push(short);
+        }
+        let label = format!("put {}", write_label(version));
+        let full = Hint::Message(id, MessageHint::new(hue).saying(&[&label]));
+        match self.first_puts.get_mut(&version.key) {
+            Some(first) => hints.extend(first.take().into_iter().chain([full])),
+            None => {
+                self.first_puts.insert(Arc::clone(&version.key), Some(full));
+                hints.push(short);
+            }
+        }
     }
 
     fn message(&mut self, id: MessageId, message: &Message) -> MessageHint {
@@ -196,7 +220,7 @@ impl Hints {
             Some(Note::Applied {
                 version, stored, ..
             }) if cx.record.kind == RecordKind::Deliver => {
-                let Item { name, hue } = self.introduce(version);
+                let Item { name, .. } = self.introduce(version);
                 let short = match version.value {
                     Some(_) => key_in(&name).into(),
                     None => quote_name(&version.key),
@@ -209,12 +233,7 @@ impl Hints {
                     false => Hint::Chip(format!("{name} loses"), Hue::Grey),
                 });
                 // Only now is it known which write a client's request has become.
-                if let Some((id, Message::Ask { question, deps, .. })) = cx.trigger() {
-                    hints.push(Hint::Message(
-                        id,
-                        self.request_hint(id, question, deps, hue),
-                    ));
-                }
+                self.describe_write_request(cx, version, hints);
             }
             _ => {}
         }

@@ -262,7 +262,10 @@ impl DiagramHints<Mesi> for Hints {
             Some(Note::Committed(commit)) => {
                 if matches!(commit.transaction, Transaction::BusRd | Transaction::BusRdX) {
                     let source = commit.supplier.map_or("memory", |cache| cx.ctx.name(cache));
-                    hints.push(Hint::Footnote(bus, format!("data from {source}")));
+                    let is_flush =
+                        commit.flushed_by.is_some() && commit.flushed_by == commit.supplier;
+                    let noun = if is_flush { "flush" } else { "data" };
+                    hints.push(Hint::Footnote(bus, format!("{noun} from {source}")));
                     // A cache in O or S supplies the line without changing its state.
                     let snoop = commit.supplier.and_then(|cache| self.snoops.get(&cache));
                     hints.extend(snoop.copied().map(Hint::Reveal));

@@ -142,19 +142,19 @@ impl Hints {
         let minor = MessageHint::new(Hue::Grey).faint();
         // Their labels in the trace name messages by ids, which no step explains.
         let update = |wordings: &[&str]| minor.clone().saying(wordings).hidden_as(UPDATES);
-        let answer_to_offer = |lacks: &[Id]| {
-            if lacks.is_empty() {
-                "stored".into()
-            } else {
-                format!("{} missing", lacks.len())
-            }
+        let answer_to_offer = |lacks: &[Id]| match *lacks {
+            [] => "stored".into(),
+            [id] => format!("lacks {}", self.name(cx.ctx, id)),
+            _ => format!("lacks {} messages", lacks.len()),
         };
         match message {
             Message::Ask { n, ask } => {
                 let producer = cx.record.node;
                 request_hint(ask, &self.name(cx.ctx, Id { producer, n: *n }))
             }
-            Message::Route { ask, .. } => request_hint(ask, "").saying(&["forward"]).faint(),
+            Message::Route { ask, .. } => request_hint(ask, "")
+                .saying(&["to the owner", "to owner"])
+                .faint(),
             Message::Answer { answer, .. } => match answer {
                 BrokerReply::Delivered { item, delivery, .. } => {
                     let name = self.name(cx.ctx, item.id);

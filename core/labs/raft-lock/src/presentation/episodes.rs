@@ -131,6 +131,8 @@ struct ServerState {
     own_expiry: Option<(Index, NodeId)>,
     /// Whether the network has lost an append or heartbeat for it since the last that arrived.
     has_lost_heartbeat: bool,
+    /// The last message that it has got from a leader, if that was a heartbeat.
+    last_heartbeat: Option<MessageId>,
     /// The receipts of the appends that it has rejected since it last accepted one, each with the
     /// entry that the append follows. Repetitions are left out.
     rejections: Vec<(RecordId, Index)>,
@@ -193,6 +195,7 @@ impl RaftNarrator {
             missed_from: 0,
             own_expiry: None,
             has_lost_heartbeat: false,
+            last_heartbeat: None,
             rejections: Vec::new(),
             repair: None,
             request: None,
@@ -394,6 +397,9 @@ impl<'b> Observer<'_, 'b> {
             (Send, Message::Vote { .. }) => self.review_campaign(to),
             (Send, Message::AppendReply { .. }) => self.on_append_handled(to),
             (Send, &Message::AppendEntries { prev_index, .. }) => self.on_append_sent(prev_index),
+            (Receive, Message::AppendEntries { entries, .. }) => {
+                self.server(to).last_heartbeat = entries.is_empty().then_some(self.record.message);
+            }
             (Drop, Message::AppendEntries { entries, .. }) => {
                 self.on_lost_append(from, to, !entries.is_empty())
             }

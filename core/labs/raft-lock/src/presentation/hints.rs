@@ -142,12 +142,12 @@ fn append_hint(message: &Message) -> MessageHint {
         1 => match &*entries[0].command {
             Command::Configure(config) if config.old_voters != 0 => "C(old,new)".into(),
             Command::Configure(config) if config.learners == 0 => "C(new)".into(),
-            _ => format!("[{first}]"),
+            _ => format!("entry {first}"),
         },
-        count => format!("[{first}–{}]", prev_index + count),
+        count => format!("entries {first}–{}", prev_index + count),
     };
     append.saying(&[
-        &format!("AppendEntries {indices}"),
+        &format!("AppendEntries: {indices}"),
         &format!("Append {indices}"),
     ])
 }

@@ -99,7 +99,10 @@ fn request_hint(op: &Op) -> MessageHint {
         Op::Create { kind, .. } if kind.sequential => change.saying(&["create"]),
         Op::Delete { path, .. } if is_lock_node(path) => change.saying(&["delete"]),
         Op::Exists { path, watch: true } | Op::GetAndWatch { path } if is_lock_node(path) => {
-            watch.saying(&["watch"])
+            match tree::parse_queue_position(tree::node_name(path)) {
+                Some(position) => watch.saying(&[&format!("watch #{}", position.seq)]),
+                None => watch.saying(&["watch"]),
+            }
         }
         Op::List { watch: true, .. } => watch.saying(&["watch all"]),
         Op::List { .. } => MessageHint::new(Hue::Grey)
@@ -124,7 +127,10 @@ fn answer_hint(result: &OpResult, is_sorted_by_name: bool) -> MessageHint {
                 MessageHint::new(Hue::Blue).saying(&[tree::node_name(path)])
             }
             Some(position) => MessageHint::new(Hue::Blue)
-                .saying(&[&format!("#{}", position.seq)])
+                .saying(&[
+                    &format!("node #{}", position.seq),
+                    &format!("#{}", position.seq),
+                ])
                 .faint(),
             None => minor.hidden_as("other replies"),
         },
@@ -166,7 +172,9 @@ fn server_hint(zab: &Zab) -> MessageHint {
         Zab::Proposal { .. } => MessageHint::new(Hue::Purple).saying(&["PROPOSAL"]),
         Zab::Ack { .. } => MessageHint::new(Hue::Purple).saying(&["ACK"]).faint(),
         Zab::Commit { .. } => MessageHint::new(Hue::Teal).saying(&["COMMIT"]),
-        Zab::Forward { .. } => MessageHint::new(Hue::Blue).saying(&["forward"]).faint(),
+        Zab::Forward { .. } => MessageHint::new(Hue::Blue)
+            .saying(&["to the leader", "to leader"])
+            .faint(),
         Zab::Sync(sync) => match &sync.mode {
             SyncMode::Snap(snapshot) => MessageHint::new(Hue::Teal)
                 .saying(&[&format!("SNAP up to {}", snapshot.zxid), "SNAP"]),

@@ -2,10 +2,25 @@
 
 use super::wording::{count_in_words, join_with_and, short_list};
 use lightcone_base::sort::sort_by_key;
-use lightcone_trace::RecordId;
+use lightcone_trace::{MessageId, RecordId};
 
 /// A sentence has at most this many verbs.
 const VERBS_MAX: usize = 3;
+
+/// A value that decides something, with the place where the diagram shows it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum NamedValue {
+    /// After the label of a message, such as "receipt 2". The message is then always drawn.
+    OnArrow(MessageId, String),
+    /// The message itself, which is then always drawn.
+    Arrow(MessageId),
+    /// Beside an event, such as "last entry 4, term 2".
+    AtEvent(RecordId, String),
+    /// The same for an ordinary result, such as "x = 5". If an author's steps replace the clause, it is
+    /// drawn only in a run that violates a rule.
+    Result(RecordId, String),
+}
 
 /// One statement about a record. It must be true at that record, and may use nothing that follows
 /// the handler which made the record.
@@ -15,6 +30,8 @@ pub struct Clause {
     pub record: RecordId,
     /// See [`Clause::headed`].
     pub heading: Option<String>,
+    /// See [`Clause::naming`].
+    pub values: Vec<NamedValue>,
     /// Empty if `rest` is a whole sentence.
     subjects: Vec<String>,
     verb: &'static str,
@@ -47,6 +64,7 @@ impl Clause {
         Clause {
             record,
             heading: None,
+            values: Vec::new(),
             subjects,
             verb,
             rest,
@@ -78,6 +96,12 @@ impl Clause {
     /// other that of its last clause with one. The default is the episode's.
     pub fn headed(mut self, heading: impl Into<String>) -> Clause {
         self.heading = Some(heading.into());
+        self
+    }
+
+    /// Adds the values that the clause rests on, so that its reader finds them in the diagram.
+    pub fn naming(mut self, values: impl IntoIterator<Item = NamedValue>) -> Clause {
+        self.values.extend(values);
         self
     }
 

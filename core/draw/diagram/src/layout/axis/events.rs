@@ -3,7 +3,7 @@
 use super::RunRow;
 use crate::index::axis::Axis;
 use crate::layout::painter::clock::Clock;
-use crate::layout::painter::{Emphasis, Font, MarkSpot, Size};
+use crate::layout::painter::{Emphasis, FORBIDDEN, Font, MarkSpot, Size};
 use crate::scene::theme::ColourRole;
 use crate::scene::{Point, Rect, ShapeOwner};
 use crate::select::drawing::Mark;
@@ -19,6 +19,8 @@ const NOTE_COST_MAX: f32 = 2.3;
 const CALLOUT_COST_MAX: f32 = 0.9;
 /// A note on a track may cover its lane and its band.
 const INLINE_COST_MAX: f32 = 7.5;
+/// The distances between a mark and a value on its lane.
+const INLINE_GAPS_PX: [f32; 6] = [11.0, 25.0, 45.0, 70.0, 100.0, 135.0];
 /// If a note wider than this finds no room, it is shortened to `SHORT_NOTE_CHARS`.
 const LONG_NOTE_PX: f32 = 90.0;
 const SHORT_NOTE_CHARS: usize = 12;
@@ -178,7 +180,34 @@ impl RunRow<'_> {
         }
     }
 
-    /// Writes the notes, and the callouts that no step has written. Where there is no room, they
+    /// Writes the values that the steps rest on, before other words take their places.
+    pub(super) fn draw_values(&mut self) {
+        for (mark, spot) in self.drawing.marks.iter().zip(&self.spots) {
+            if let Some(value) = &mark.note
+                && self.drawing.has_value(mark)
+                && self.is_in_row(spot.x)
+            {
+                let font = Font {
+                    alpha: spot.alpha,
+                    ..Font::SMALL.with_halo()
+                };
+                let size = self.painter.text_size(value, font);
+                let mut places = self.painter.places_at_mark(spot.at, size);
+                // Where arrows pass on both sides, the lane itself still has room.
+                let Size { w, h } = size;
+                let (x, y) = (spot.at.0, spot.at.1 - h / 2.0);
+                for gap in INLINE_GAPS_PX {
+                    let xs = [x + gap, x - gap - w];
+                    places.extend(xs.map(|x| (Rect { x, y, w, h }, 0.04 * gap)));
+                }
+                if let Some(place) = self.painter.placer.place_anyhow(&places, FORBIDDEN) {
+                    self.painter.write(place, value.clone(), font);
+                }
+            }
+        }
+    }
+
+    /// Writes the other notes, and the callouts that no step has written. Where there is no room, they
     /// are left out.
     pub(super) fn draw_notes(&mut self, written: &[usize]) {
         if self.spots.len() > ANNOTATED_MARKS_MAX {
@@ -190,7 +219,7 @@ impl RunRow<'_> {
             if !self.is_in_row(spot.x) {
                 continue;
             }
-            if let Some(note) = &mark.note {
+            if let Some(note) = mark.note.as_ref().filter(|_| !self.drawing.has_value(mark)) {
                 let style = Font {
                     alpha: spot.alpha,
                     ..Font::MUTED

@@ -170,8 +170,10 @@ pub(super) fn narrowest_width(text: &str, font: Font) -> f32 {
 fn halves(text: &str) -> Option<Vec<String>> {
     let spaces = text.match_indices(' ').map(|(at, _)| at);
     let space = spaces.min_by_key(|&at| {
+        let next_word = text[at + 1..].split(' ').next().unwrap_or_default();
         (
-            is_unbreakable(&text[..at], &text[at + 1..]),
+            is_unbreakable(&text[..at], next_word),
+            !next_word.starts_with('('),
             (2 * at).abs_diff(text.len()),
         )
     })?;
@@ -856,12 +858,12 @@ impl Labeller<'_> {
                 .column
                 .as_ref()
                 .filter(|_| drawing.selection.excerpt.is_authored(drawing.run));
+            let (note_font, note_cost) = match drawing.has_value(mark) {
+                true => (Font::SMALL, MISSING_CLOCK),
+                false => (Font::MUTED, MISSING_EXPLANATION),
+            };
             let texts = [
-                (
-                    mark.note.as_ref().or(heading),
-                    Font::MUTED,
-                    MISSING_EXPLANATION,
-                ),
+                (mark.note.as_ref().or(heading), note_font, note_cost),
                 (callout, Font::SMALL.bold(), callout_cost),
             ];
             for (text, font, cost) in texts {

@@ -13,7 +13,7 @@ use crate::layout::painter::{
 use crate::layout::view::DiagramView;
 use crate::scene::geometry::Orientation;
 use crate::scene::text::text_width;
-use crate::select::drawing::{Drawing, Transmission};
+use crate::select::drawing::{Drawing, Mark, Transmission};
 use lightcone_base::shared_map::SharedMap;
 use lightcone_engine::Run;
 use lightcone_trace::DropReason;
@@ -28,6 +28,8 @@ pub(super) const SILENCE_DELAYS_MIN: f64 = 8.0;
 pub(super) const SILENCE_SHARE_MIN: f64 = 0.12;
 /// A band or a label never claims more room than this.
 const WORD_PX_MAX: f32 = 130.0;
+/// The same for a label with a value that a step rests on, which has no shorter wording.
+const VALUE_PX_MAX: f32 = 230.0;
 /// With ample room, even a band with a single letter is this wide.
 const AMPLE_BAND_PX: f32 = 52.0;
 /// Room around the word of a band, and beside a column's heading for a step's number.
@@ -235,16 +237,23 @@ impl<'a> Collector<'a> {
                 half_width: width / 2.0,
                 is_attached: mark.is_attached,
                 kind: chip.map_or(ItemKind::Other, |_| ItemKind::Chip),
-                clock_px: mark
-                    .clock
-                    .as_ref()
-                    .map_or(0.0, |clock| self.extent(clock.width(), clock.size) + 7.0),
+                clock_px: self.clock_px(mark),
                 heading_px: heading.map_or(0.0, |text| {
                     self.extent(text_width(text, SMALL_FONT, true) + HEADING_PADDING, 30.0)
                 }),
                 ..self.item(mark.id)
             });
         }
+    }
+
+    /// The room beside a mark for its clock, or for a value that a step rests on.
+    fn clock_px(&self, mark: &Mark) -> f32 {
+        let clock = mark.clock.as_ref().map(|clock| (clock.width(), clock.size));
+        let value = mark.note.as_ref().filter(|_| self.drawing.has_value(mark));
+        let value = value.map(|text| (text_width(text, SMALL_FONT, false), SMALL_FONT));
+        clock
+            .or(value)
+            .map_or(0.0, |(width, size)| self.extent(width, size) + 7.0)
     }
 
     /// A bar takes room on each of its lanes, for itself and its name. A fold takes a column.
@@ -482,11 +491,15 @@ impl<'a> Collector<'a> {
 
             // An arrow needs no label if one of its kind is still in transit.
             let is_same = |other: &Transmission| {
+                let value = |of: &Transmission| self.drawing.value_on(of.arrow.message);
                 other.hint.wordings == drawn.hint.wordings
+                    && value(other) == value(drawn)
                     && (drawn.hint.wordings.is_some() || other.arrow.origin == drawn.arrow.origin)
             };
             let label = if in_transit.iter().any(|(other, _)| is_same(other)) {
                 None
+            } else if self.drawing.value_on(drawn.arrow.message).is_some() {
+                self.drawing.wordings_of(drawn).pop()
             } else if let Some(wordings) = &drawn.hint.wordings {
                 wordings.get(wordings.len() / 2).cloned()
             } else {
@@ -505,8 +518,12 @@ impl<'a> Collector<'a> {
                 1.0
             };
             let [a, b] = drawn.lanes;
+            let px_max = match self.drawing.value_on(drawn.arrow.message) {
+                Some(_) => VALUE_PX_MAX,
+                None => WORD_PX_MAX,
+            };
             let label_px = if width > 0.0 {
-                share * (self.extent(width, LABEL_FONT).min(WORD_PX_MAX) + 12.0)
+                share * (self.extent(width, LABEL_FONT).min(px_max) + 12.0)
             } else {
                 0.0
             };

@@ -4,7 +4,7 @@ use super::{Drawing, Transmission};
 use crate::index::message_kinds::LINK_LAYER;
 use crate::index::{Arrow, arrow_ending_at};
 use lightcone_base::sort::set_of;
-use lightcone_trace::hints::{Hue, MessageHint};
+use lightcone_trace::hints::{Hue, MessageHint, Stroke};
 use lightcone_trace::{NONE, NodeId, RecordId};
 use std::rc::Rc;
 
@@ -62,7 +62,12 @@ impl Drawing<'_> {
                 continue;
             };
 
-            let hint = if self.ends_minor_arrow(arrow.end) {
+            let hint = if hint.stroke == Stroke::Faint && self.value_on(arrow.message).is_some() {
+                Rc::new(MessageHint {
+                    stroke: Stroke::Strong,
+                    ..MessageHint::clone(hint)
+                })
+            } else if self.ends_minor_arrow(arrow.end) {
                 Rc::new(MessageHint::clone(hint).faint())
             } else {
                 Rc::clone(hint)

@@ -1,7 +1,8 @@
 //! The words of a drawing's arrows, and the remarks that explain it.
 
-use super::{Drawing, Transmission};
+use super::{Drawing, Mark, Transmission};
 use crate::index::message_kinds::label_wordings;
+use crate::select::values::Values;
 use lightcone_trace::hints::MessageHint;
 use lightcone_trace::{MessageId, RecordId};
 
@@ -25,7 +26,31 @@ impl Drawing<'_> {
     }
 
     fn original_wordings(&self, message: MessageId, copy: u16, hint: &MessageHint) -> Vec<String> {
-        label_wordings(self.run, self.index, message, copy, hint)
+        let wordings = label_wordings(self.run, self.index, message, copy, hint);
+        let value = self.value_on(message).filter(|_| copy <= 1);
+        // No shorter wording remains, because a size must not drop the value.
+        match (value, wordings.last()) {
+            (Some(value), Some(shortest)) => vec![format!("{shortest} ({value})")],
+            (Some(value), None) => vec![value.into()],
+            (None, _) => wordings,
+        }
+    }
+
+    pub(crate) fn value_on(&self, message: MessageId) -> Option<&str> {
+        Some(self.selection.values()?.on_arrows.get(&message)?)
+    }
+
+    /// Whether a mark's note is a value that a step rests on.
+    pub(crate) fn has_value(&self, mark: &Mark) -> bool {
+        let is_named = |values: &Values| {
+            let mut records = mark.shared.iter().chain([&mark.id]);
+            records.any(|id| values.at_events.contains_key(id))
+        };
+        self.selection.values().is_some_and(is_named)
+    }
+
+    pub(super) fn value_at(&self, id: RecordId) -> Option<String> {
+        self.selection.values()?.at_events.get(&id).cloned()
     }
 
     /// The same for an arrow, which may be a link-layer frame or start at a retransmission.

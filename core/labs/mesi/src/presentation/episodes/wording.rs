@@ -8,10 +8,10 @@ use lightcone_base::format::capitalised;
 use lightcone_base::json::Payload;
 use lightcone_coherence::{CacheEvent, LineState, Transaction};
 use lightcone_lab_common::labels::Quoting;
-use lightcone_lab_common::user_text::{cell_name, whole, whole_name};
+use lightcone_lab_common::user_text::{cell_name, diagram_name, diagram_text, whole, whole_name};
 use lightcone_protocol::episodes::{
-    Clause, Wording, agree, count_in_words, join_with_and, loss_reason, sentences, short_list,
-    with_terse_form,
+    Clause, NamedValue, Wording, agree, count_in_words, join_with_and, loss_reason, sentences,
+    short_list, with_terse_form,
 };
 use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
 
@@ -117,6 +117,12 @@ pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress)
         let record = trace.record(id);
         let message = || name_message(cx, record.message);
         let does = |verb, rest: String| clause(cx, id, verb, rest);
+        let on_snoop = |text: &str| {
+            [NamedValue::OnArrow(
+                trace.record(record.cause).message,
+                text.into(),
+            )]
+        };
         clauses.push(match fact {
             Fact::Started => with_terse_form(does("want", task.clone()), &terse_task),
             Fact::Queued => does("want", format!("{task}, but must finish an earlier access")),
@@ -126,7 +132,11 @@ pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress)
             }
             Fact::Behind(other) => {
                 let rest = format!("while {} has the bus", cx.ctx.name(other));
-                Clause::new(id, cache, "wait", rest).shared()
+                let label = cx.history.message(record).map(waiting_request);
+                let request = label.map(|label| NamedValue::OnArrow(record.message, label));
+                Clause::new(id, cache, "wait", rest)
+                    .shared()
+                    .naming(request)
             }
             Fact::Lost(peer) => {
                 let is_sender = trace.message(record.message).from == peer;
@@ -144,8 +154,11 @@ pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress)
             Fact::KeptCopy(_) => does(
                 "keep",
                 format!("its old copy despite {cache}'s write {BROKEN}"),
-            ),
-            Fact::WithheldData(_) => does("withhold", format!("its modified data {BROKEN}")),
+            )
+            .naming(on_snoop("snoop ignored")),
+            Fact::WithheldData(_) => {
+                does("withhold", format!("its modified data {BROKEN}")).naming(on_snoop("no flush"))
+            }
             Fact::InvalidatedUser(other) => {
                 let other = cx.ctx.name(other);
                 sharing_remark(id, "true", &format!("{other} used that word"))
@@ -162,6 +175,17 @@ pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress)
         });
     }
     Wording::of(heading, clauses)
+}
+
+/// A request has no box on the bus while it waits, so its arrow says what it is.
+fn waiting_request(message: &Message) -> String {
+    let Message::Request {
+        transaction, line, ..
+    } = message
+    else {
+        unreachable!("only requests wait for the bus")
+    };
+    format!("{} {} waits", transaction.name(), diagram_name(&line.name))
 }
 
 /// `kind` is "true" or "false".
@@ -267,10 +291,22 @@ fn describe_result(cx: &Cx<'_>, id: RecordId, served: &ServedAccess) -> (Clause,
         _ => ignores_sharers
             .then(|| Clause::sentence(id, format!("It ignores the other copies {BROKEN}."))),
     };
-    (
-        clause(cx, id, verb, format!("{word}{empty}: a {result}")),
-        remark,
-    )
+    // The remark on false sharing needs that place.
+    let is_false_sharing = served
+        .coherence_miss
+        .as_ref()
+        .is_some_and(|miss| miss.is_false_sharing());
+    let value = served
+        .value
+        .as_ref()
+        .filter(|_| !is_false_sharing)
+        .map(|value| {
+            let hit = if served.hit { "hit: " } else { "" };
+            let value = Quoting::Off.value(value, diagram_text);
+            NamedValue::Result(id, format!("{hit}{} = {value}", diagram_name(&served.key)))
+        });
+    let main = clause(cx, id, verb, format!("{word}{empty}: a {result}"));
+    (main.naming(value), remark)
 }
 
 fn describe_commit(cx: &Cx<'_>, id: RecordId, commit: &CommitNote) -> Clause {

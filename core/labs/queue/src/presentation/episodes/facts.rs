@@ -32,6 +32,8 @@ pub(super) struct MessageHistory {
     /// Its latest transition at any owner. An acknowledgement is final.
     pub(super) state: Option<(DeliveryState, MoveReason)>,
     pub(super) last_delivery: Option<SentDelivery>,
+    /// Each answer that has delivered it, with its receipt.
+    pub(super) deliveries: Vec<(MessageId, Receipt)>,
     /// The broker that has made the message visible again since `last_delivery`, and why.
     pub(super) requeued: Option<(NodeId, MoveReason)>,
     /// Its latest transition, with the broker and the receipt. It explains a refusal.
@@ -118,9 +120,9 @@ pub(super) enum Fact {
         is_stored: bool,
     },
     Stored,
-    /// The owner confirms a message to its producer. If a switch has made the owner skip a
-    /// safeguard, holds the words that say which.
-    Confirmed(Option<&'static str>),
+    /// The owner confirms a message to its producer, with this many copies on disk. If a switch has made
+    /// the owner skip a safeguard, holds the words that say which.
+    Confirmed(usize, Option<&'static str>),
     Delayed,
     Empty,
     /// The broker lacks a message of the queue, which this other broker has.

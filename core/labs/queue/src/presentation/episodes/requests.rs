@@ -292,7 +292,8 @@ impl QueueNarrator {
                     event.log.episode_mut(episode).round = Some(Hue::Green);
                     event.log.cite(event.record.cause);
                 }
-                Fact::Confirmed(skipped_safeguard(event, message.holders.len()))
+                let copies = message.holders.len();
+                Fact::Confirmed(copies, skipped_safeguard(event, copies))
             }
             BrokerReply::Empty => Fact::Empty,
             // After a fetch from the shared store, only the answer shows whose call is refused.
@@ -333,6 +334,9 @@ impl QueueNarrator {
             return;
         }
         let message = &mut self.jobs[producer].message;
+        message
+            .deliveries
+            .push((event.record.message, delivery.receipt));
         let broker = event.record.node;
         let sent = SentDelivery {
             delivery,
@@ -730,7 +734,7 @@ impl QueueNarrator {
 }
 
 /// Whether the owner is meant to confirm a message only once other brokers have it too.
-fn awaits_replicas(setup: &Setup) -> bool {
+pub(super) fn awaits_replicas(setup: &Setup) -> bool {
     setup.replicas > 1 && setup.acks_all && !setup.shared_storage
 }
 

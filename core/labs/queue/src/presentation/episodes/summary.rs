@@ -30,7 +30,7 @@ fn counter_of(fact: Fact) -> Option<Counter> {
     const MESSAGES: [&str; 2] = ["message is", "messages are"];
     const REQUESTS: [&str; 2] = ["request is", "requests are"];
     Some(match fact {
-        Fact::Confirmed(_) => (0, MESSAGES, "confirmed"),
+        Fact::Confirmed(..) => (0, MESSAGES, "confirmed"),
         Fact::Delivered(None) => (0, MESSAGES, "delivered"),
         Fact::Delivered(_) => (1, ["redelivery is", "redeliveries are"], "sent"),
         Fact::Acked => (2, ["ack is", "acks are"], "accepted"),

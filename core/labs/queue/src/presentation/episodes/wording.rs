@@ -1,15 +1,16 @@
 //! The sentences about one job.
 
 use super::facts::{Entry, Fact, JobFacts, JobId, Progress, RedeliveryCause};
+use super::requests::awaits_replicas;
 use super::{Cx, QueueNarrator};
 use crate::presentation::labels::body_text;
 use crate::protocol::note::{MoveReason, ReplyNote, RequestResult};
-use crate::protocol::{BrokerReply, ClientRequest, ControlKind, Id, Message, Note};
+use crate::protocol::{BrokerReply, ClientRequest, ControlKind, Id, Message, Note, Receipt};
 use lightcone_base::format::{capitalised, identifier_to_words};
 use lightcone_base::json::{Payload, millis_text};
 use lightcone_lab_common::user_text::{abbreviate, whole, whole_name};
 use lightcone_protocol::episodes::{
-    Clause, Episode, Wording, count_in_words, join_with_and, loss_reason,
+    Clause, Episode, NamedValue, Wording, count_in_words, join_with_and, loss_reason,
 };
 use lightcone_spec::Values;
 use lightcone_trace::{MessageId, NodeId, RecordId, RequestAction};
@@ -171,7 +172,7 @@ impl QueueNarrator {
             // episode its heading only if they come first.
             let is_stage = matches!(
                 entry.fact,
-                Fact::Stored | Fact::Confirmed(_) | Fact::Duplicate { .. }
+                Fact::Stored | Fact::Confirmed(..) | Fact::Duplicate { .. }
             );
             if (entry.record <= episode.deciding && !is_stage) || clauses.is_empty() {
                 heading.clone_from(&part);
@@ -281,7 +282,7 @@ impl JobWriter<'_> {
             (Fact::Queued, _) => return "Request waits".into(),
             (Fact::Duplicate { .. }, _) => return "Duplicate".into(),
             (Fact::Stored, _) => "store",
-            (Fact::Confirmed(_), _) => "confirm",
+            (Fact::Confirmed(..), _) => "confirm",
             (Fact::Expired(_), _) => "timeout of",
             (Fact::Delivered(Some(_)), _) => "redeliver",
             (Fact::Processed, _) => "process",
@@ -318,7 +319,7 @@ impl JobWriter<'_> {
             _ => cx.ctx.name(entry.node).into(),
         };
         let (verb, rest) = self.predicate(entry, &message);
-        let clause = Clause::new(entry.record, subject, verb, rest);
+        let clause = Clause::new(entry.record, subject, verb, rest).naming(self.values(entry));
         match entry.fact {
             Fact::Stored if is_named => clause.briefly("it").shared(),
             Fact::AckSent if is_named => clause.briefly("an ack"),
@@ -328,6 +329,63 @@ impl JobWriter<'_> {
             _ if is_named => clause.briefly(self.predicate(entry, "it").1),
             _ => clause,
         }
+    }
+
+    /// What the diagram has to show for an entry to make sense.
+    fn values(&self, entry: &Entry) -> Vec<NamedValue> {
+        let setup = &self.cx.ctx.setup;
+        let message = self.cx.history.trace.record(entry.record).message;
+        match entry.fact {
+            Fact::Confirmed(0, _) if setup.broken.ack_before_disk => {
+                vec![NamedValue::OnArrow(message, "not on disk yet".into())]
+            }
+            Fact::Confirmed(copies, _) if awaits_replicas(setup) && copies < setup.min_replicas => {
+                let copies = format!("{copies} of {} copies", setup.min_replicas);
+                vec![NamedValue::OnArrow(message, copies)]
+            }
+            Fact::StaleReceipt | Fact::Refused(_) => self.receipts(entry).unwrap_or_default(),
+            _ => Vec::new(),
+        }
+    }
+
+    /// If a request has an outdated receipt: that one, on the request and on its delivery, and the current
+    /// one.
+    fn receipts(&self, entry: &Entry) -> Option<Vec<NamedValue>> {
+        let history = &self.cx.history;
+        let record = history.trace.record(entry.record);
+        let (Message::Ask { ask, .. } | Message::Route { ask, .. }) = history.message(record)?
+        else {
+            return None;
+        };
+        let used = match ask {
+            ClientRequest::Ack { receipt, .. } => *receipt,
+            ClientRequest::Call { call, .. } => call.delivery?.1,
+            ClientRequest::Produce { .. } | ClientRequest::Consume { .. } => return None,
+        };
+        let deliveries = self.narrator.jobs[entry.message?].message.deliveries.iter();
+        let mut earlier =
+            deliveries.filter(|(id, _)| history.trace.message(*id).send < entry.record);
+        let &(latest, current) = earlier
+            .clone()
+            .next_back()
+            .filter(|(_, last)| *last != used)?;
+        let &(outdated, _) = earlier.find(|(_, receipt)| *receipt == used)?;
+
+        // Each broker counts its own receipts.
+        let name = |receipt: Receipt| match used.broker == current.broker {
+            true => format!("receipt {}", receipt.n),
+            false => format!(
+                "{}'s receipt {}",
+                self.cx.ctx.name(receipt.broker),
+                receipt.n
+            ),
+        };
+        let named = [(outdated, used), (latest, current), (record.message, used)];
+        Some(
+            named
+                .map(|(id, receipt)| NamedValue::OnArrow(id, name(receipt)))
+                .to_vec(),
+        )
     }
 
     fn queue(&self) -> String {
@@ -427,8 +485,8 @@ impl JobWriter<'_> {
                 format!("already writing {message}, so it ignores the repeated request"),
             ),
             Fact::Stored => ("store", message.into()),
-            Fact::Confirmed(None) => ("confirm", format!("{message} to {client}")),
-            Fact::Confirmed(Some(flaw)) => ("confirm", format!("{message} {flaw} {BROKEN}")),
+            Fact::Confirmed(_, None) => ("confirm", format!("{message} to {client}")),
+            Fact::Confirmed(_, Some(flaw)) => ("confirm", format!("{message} {flaw} {BROKEN}")),
             Fact::Delayed => {
                 let time = millis_text(self.args.int("delay_ms"));
                 ("delay", format!("{message} by {time} ms"))

@@ -8,7 +8,7 @@ use super::{Fact, Observer};
 use crate::protocol::{Config, Message, Note, Role, SERVERS_MAX, StatusNote, Term, VoteReason};
 use lightcone_protocol::episodes::{EpisodeId, EpisodeKind};
 use lightcone_trace::hints::Hue;
-use lightcone_trace::{DropReason, NodeId, RecordId, RecordKind, drop_reason};
+use lightcone_trace::{DropReason, MessageId, NodeId, RecordId, RecordKind, drop_reason};
 
 /// At most this many failed elections share the step of the election that follows them.
 const FAILURES_TOLD_SINGLY: usize = 3;
@@ -67,6 +67,8 @@ pub(super) struct Campaign {
     votes: u16,
     /// For each server, why its vote is missing; `None` if it has voted or still may.
     pub(super) missing: [Option<MissingVote>; SERVERS_MAX],
+    /// The receipts of its request at the servers whose logs are newer.
+    pub(super) outdated_at: Vec<RecordId>,
     has_ended: bool,
 }
 
@@ -101,6 +103,8 @@ pub(super) struct Election {
     /// Never empty.
     pub(super) campaigns: Vec<Campaign>,
     is_won: bool,
+    /// The heartbeat after which its first candidate has heard nothing from a leader.
+    pub(super) last_heartbeat: Option<MessageId>,
     /// Whether no candidate could reach a majority when it started.
     pub(super) is_in_minority: bool,
 }
@@ -305,8 +309,11 @@ impl Observer<'_, '_> {
             self.tell(episode, Fact::TimeoutAfterLoss);
         }
 
+        let last_heartbeat = self.server(node).last_heartbeat.take();
         let election = Election {
             term,
+            last_heartbeat: last_heartbeat
+                .filter(|_| !is_in_minority && !(is_provoked && has_leader)),
             is_in_minority,
             ..Election::default()
         };
@@ -422,7 +429,7 @@ impl Observer<'_, '_> {
         send: RecordId,
         note: Option<&Note>,
     ) {
-        let loss = self.drop_cause();
+        let (loss, receipt) = (self.drop_cause(), self.id);
         let Some((episode, _, campaign)) = self
             .campaign(candidate)
             .filter(|(.., campaign)| campaign.send == send)
@@ -449,6 +456,9 @@ impl Observer<'_, '_> {
             VoteReason::NotVoter => Some(MissingVote::NotVoter),
         };
         campaign.heard |= 1 << voter;
+        if matches!(vote.reason, VoteReason::LogOutdated { .. }) {
+            campaign.outdated_at.push(receipt);
+        }
 
         // A server that has a leader or is not a voter may send no reply, so classify the election
         // now. After any other refusal, it is classified when the reply is handled.

@@ -4,6 +4,7 @@ mod cluster;
 mod elections;
 mod messages;
 mod requests;
+mod values;
 
 pub(super) use cluster::server_task;
 pub(super) use messages::name_message;
@@ -110,7 +111,7 @@ impl<'b> Writer<'_, 'b> {
                     .election_clause(id, fact)
                     .or_else(|| self.cluster_clause(episode, id, fact))
                     .or_else(|| self.request_clause(episode, id, fact));
-                clauses.extend(clause);
+                clauses.extend(clause.map(|clause| clause.naming(self.values(episode, id, fact))));
             }
             if let Some(flaw) = self.flaw(id, fact) {
                 clauses.push(Clause::sentence(id, format!("Broken on purpose: {flaw}.")));

@@ -11,8 +11,8 @@ use crate::protocol::note::{LockNote, LockStatus};
 use crate::protocol::setup::LockMode;
 use lightcone_base::format::capitalised;
 use lightcone_protocol::episodes::{
-    Clause, EpisodeKind, EpisodeLog, Wording, agree, count_in_words, join_with_and, sentences,
-    short_list, write_sentences,
+    Clause, EpisodeKind, EpisodeLog, Wording, agree, count_in_words, has_own_lanes, join_with_and,
+    sentences, short_list, write_sentences,
 };
 use lightcone_trace::frame::Status;
 use lightcone_trace::{NodeId, RecordId, RecordKind};
@@ -275,11 +275,16 @@ impl Episodes {
             .leader()
             .filter(|&leader| log.faults().status(leader) == Status::Up);
         let clauses = [
-            Some(
-                leader.map_or("There is no working leader".into(), |leader| {
-                    format!("{} leads in epoch {}", cx.ctx.name(leader), self.epoch)
-                }),
-            ),
+            match leader {
+                None => Some("There is no working leader".into()),
+                // A story of locks never names the first leader, and its servers share a lane.
+                Some(_) if self.has_locks && self.epoch == 1 && !has_own_lanes(log) => None,
+                Some(leader) => Some(format!(
+                    "{} leads in epoch {}",
+                    cx.ctx.name(leader),
+                    self.epoch
+                )),
+            },
             self.line_count.map(|count| {
                 format!(
                     "the file has {}",
@@ -289,6 +294,11 @@ impl Episodes {
             (self.increment_count > 0)
                 .then(|| format!("the counter is {}, with {lost}", self.counter)),
         ];
-        join_with_and(clauses.into_iter().flatten()) + "."
+        let text = join_with_and(clauses.into_iter().flatten());
+        match text.strip_prefix("the ") {
+            Some(rest) => format!("The {rest}."),
+            None if text.is_empty() => text,
+            None => text + ".",
+        }
     }
 }

@@ -11,7 +11,7 @@ use crate::protocol::{Job, Message, Note, OpResult, Push, ToClient, ToServer, Za
 use lightcone_base::format::{capitalised, quoted};
 use lightcone_lab_common::user_text::{whole, whole_name};
 use lightcone_protocol::episodes::{
-    Clause, EpisodeKind, Wording, count_in_words, loss_reason, short_list,
+    Clause, EpisodeKind, NamedValue, Wording, count_in_words, loss_reason, short_list,
 };
 use lightcone_spec::Values;
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind, RequestAction};
@@ -462,6 +462,15 @@ impl Writer<'_, '_> {
         }
     }
 
+    /// The token of an access, if the file has seen a newer one.
+    fn outdated_token(&self, access: &AccessNote) -> Option<NamedValue> {
+        let token = access.request.token;
+        let receipt = self.cx.history.trace.record(self.record.cause);
+        let text = format!("token {token} < {}", access.fence);
+        (token < access.fence && receipt.kind == RecordKind::Receive)
+            .then_some(NamedValue::OnArrow(receipt.message, text))
+    }
+
     fn access(&self, access: &AccessNote, is_late: bool) -> Clause {
         let (verb, object) = match &access.request.op {
             FileOp::Read => ("read", "the file".into()),
@@ -478,11 +487,13 @@ impl Writer<'_, '_> {
                 "try",
                 format!("to {verb} {object}, but the file refuses: {reason}"),
             )
+            .naming(self.outdated_token(access))
         } else if is_late {
             self.says(
                 verb,
                 object + " without holding the lock, and the file accepts it",
             )
+            .naming(self.outdated_token(access))
         } else {
             self.says(verb, object)
         }

@@ -1,0 +1,110 @@
+//! A value that decides a step is on the arrow or the lane that carries it.
+
+use super::effects::{DOWN, RIGHT, scene, scripted};
+use super::paper::figure;
+use crate::common::{run_builtin_with_index, scene_texts};
+use lightcone_core::engine::Run;
+use lightcone_core::trace::hints::Hue;
+use lightcone_diagram::scene::theme::ColourRole;
+use lightcone_diagram::scene::{Scene, Shape};
+use lightcone_diagram::{DiagramIndex, FigureRequest};
+
+/// A label may take two lines. The sentences are left out, because they name the values too.
+fn labels(run: &Run, index: &DiagramIndex, request: FigureRequest) -> String {
+    let request = FigureRequest {
+        has_caption: false,
+        ..request
+    };
+    scene_texts(&figure(run, index, request).scene).join(" ")
+}
+
+#[track_caller]
+fn assert_drawn((run, index): (Run, DiagramIndex), values: &[&str]) {
+    for request in [RIGHT, DOWN] {
+        let text = labels(&run, &index, request);
+        for value in values {
+            assert!(
+                text.contains(value),
+                "{value}, {:?}: {text}",
+                request.orientation
+            );
+        }
+    }
+}
+
+#[track_caller]
+fn assert_example_has(example: &str, values: &[&str]) {
+    let (lab, id) = example.split_once('/').unwrap();
+    assert_drawn(run_builtin_with_index(lab, id), values);
+}
+
+#[test]
+fn raft_shows_the_logs_that_decide_and_the_heartbeat_that_stopped() {
+    assert_example_has(
+        "raft-lock/figure-8-safe",
+        &["last entry 2, term 3", "last entry 3, term 4"],
+    );
+    assert_example_has(
+        "raft-lock/figure-8-d",
+        &["(after 2, term 3)", "entry 2: term 2"],
+    );
+    assert_example_has("raft-lock/new-leader", &["Heartbeat"]);
+}
+
+#[test]
+fn mesi_shows_values_and_an_ignored_snoop() {
+    assert_example_has(
+        "mesi/no-invalidation",
+        &["snoop ignored", "x = new", "hit: x = old"],
+    );
+    assert_drawn(scripted("lab mesi; C1 write x 5; C2 read x"), &["x = 5"]);
+}
+
+#[test]
+fn an_introduction_does_without_the_values_that_its_author_does_not_tell() {
+    let (run, index) = run_builtin_with_index("mesi", "intro");
+    assert!(!labels(&run, &index, RIGHT).contains("x = "));
+}
+
+#[test]
+fn the_queue_shows_receipts_and_copies() {
+    for example in ["queue/old-receipt", "queue/any-receipt"] {
+        assert_example_has(
+            example,
+            &[
+                "tea (receipt 1)",
+                "tea again (receipt 2)",
+                "ack (receipt 1)",
+            ],
+        );
+    }
+    assert_example_has("queue/alone", &["confirmed (1 of 2 copies)"]);
+}
+
+#[test]
+fn zookeeper_shows_the_watched_node_and_an_outdated_token() {
+    assert_example_has("zk-lock/fencing", &["watch #0", "(token 1:4 < 1:5)"]);
+}
+
+#[test]
+fn a_put_shows_its_value_once_its_key_has_two() {
+    let script = "lab causal-kv; client1 put node1 cart milk; client2 put node2 cart eggs";
+    assert_drawn(scripted(script), &["put cart = milk", "put cart = eggs"]);
+}
+
+fn inks_of(scene: &Scene, start: &str) -> Vec<ColourRole> {
+    let items = scene.items.iter();
+    let labels = items
+        .filter(|item| matches!(&item.shape, Shape::Text { text, .. } if text.starts_with(start)));
+    labels.map(|item| item.ink).collect()
+}
+
+#[test]
+fn a_message_that_is_called_by_a_colour_has_that_colour() {
+    let scene = scene(
+        "lab causal-multicast; P1 multicast red; P2 multicast green",
+        RIGHT,
+    );
+    assert_eq!(inks_of(&scene, "red ("), [ColourRole::ink(Hue::Red)]);
+    assert_eq!(inks_of(&scene, "green ("), [ColourRole::ink(Hue::Green)]);
+}
