@@ -5,7 +5,7 @@ use lightcone_diagram::scene::text::text_width;
 use lightcone_diagram::scene::theme::{ColourRole, Theme};
 use lightcone_diagram::scene::{Rect, Scene, SceneItem, Shape};
 use lightcone_diagram::write::svg;
-use lightcone_diagram::{FigurePreset, LogFigure, LogGeometry, lay_out_log};
+use lightcone_diagram::{Defects, FigurePreset, LogFigure, LogGeometry, lay_out_log};
 use lightcone_execution::Execution;
 use lightcone_log_import::{LogParser, read_log};
 
@@ -51,6 +51,23 @@ fn read(text: &str) -> Execution {
     )
     .executions
     .remove(0)
+}
+
+#[test]
+fn an_arrow_goes_around_an_event_that_lies_on_its_line() {
+    let execution = read(
+        r#"A {"A":1} sends m1 to C
+B {"B":1} starts
+B {"B":2} sends m2 to A
+C {"C":1} starts
+C {"C":2} loads
+C {"A":1,"C":3} receives m1
+A {"A":2,"B":2} receives m2
+"#,
+    );
+    let scene = LogFigure::default().lay_out(&execution).scene;
+    assert_eq!(scene.arrows.len(), 2);
+    assert_eq!(Defects::of(&scene, &[]).arrows_through_marks, 0);
 }
 
 /// A log with vector clocks. The text of event `n` ends in `#n`.

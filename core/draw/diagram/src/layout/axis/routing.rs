@@ -4,9 +4,9 @@
 use super::{ROUTED_ARROWS_MAX, RunRow};
 use crate::layout::painter::ArrowLine;
 use crate::layout::painter::footprint::{Footprint, FootprintIndex};
-use crate::layout::painter::routing::{CLEARANCE, route};
+use crate::layout::painter::routing::{CLEARANCE, bends_around};
 use crate::scene::geometry::Orientation;
-use crate::scene::{ArrowHitbox, Point, Rect};
+use crate::scene::{ArrowHitbox, Rect};
 use lightcone_base::sort::sort_by_key;
 
 /// The distance between the places that chips try along their lane.
@@ -104,9 +104,7 @@ impl RunRow<'_> {
             // The painter gives a message to the sender's own lane its loop.
             let is_growing = line.hitbox.in_flight && self.x_of_now().is_some();
             if (from.1 - to.1).abs() >= 1.0 && !is_growing {
-                let count_touched = |path: &[Point]| weigh_collisions(&marks, path, from, to);
-                let (_, path) = route(from, to, 1.0, &count_touched);
-                line.bends = path[1..path.len() - 1].to_vec();
+                line.bends = bends_around(&marks, from, to);
             }
         }
     }
@@ -134,30 +132,4 @@ fn places_around(home: Rect) -> Vec<Rect> {
     // A price is never negative, so its bits have its order.
     sort_by_key(&mut places, |(price, _)| price.to_bits());
     places.into_iter().map(|(_, place)| place).collect()
-}
-
-/// How bad it is that a path comes close to marks other than those at the arrow's ends. An event
-/// counts twice, because it would seem to relay the message. An event is stored with its centre, and
-/// a chip with `None`.
-fn weigh_collisions(
-    marks: &FootprintIndex<Option<Point>>,
-    path: &[Point],
-    from: Point,
-    to: Point,
-) -> usize {
-    let touches = |is_event: bool| {
-        path.windows(2).any(|piece| {
-            let corridor = Footprint::of_segment(piece[0], piece[1], CLEARANCE);
-            marks.any_overlapping(&corridor, |mark, at| match at {
-                Some(at) => is_event && at != from && at != to,
-                // A chip at the end of the arrow cannot be avoided.
-                None => !is_event && mark.distance_to(from).min(mark.distance_to(to)) > CLEARANCE,
-            })
-        })
-    };
-    if touches(true) {
-        2
-    } else {
-        usize::from(touches(false))
-    }
 }

@@ -2,7 +2,10 @@
 
 use super::{LogGeometry, LogRow};
 use crate::layout::legend::{DiagramNote, LegendSymbol};
+use crate::layout::painter::footprint::{Footprint, FootprintIndex};
+use crate::layout::painter::routing::bends_around;
 use crate::layout::painter::{ArrowEnd, ArrowLine, CONCURRENT_ALPHA, Font, MARK_RADIUS};
+use crate::scene::geometry::Orientation;
 use crate::scene::theme::ColourRole;
 use crate::scene::{ArrowHitbox, Point, Scene};
 use lightcone_execution::{ClockKind, Execution};
@@ -22,6 +25,10 @@ const REPLY_ENDINGS: [&str; 4] = ["_ok", "reply", "response", "resp"];
 /// More arrows than this that only pass through a viewport would hide its events.
 const PASSING_MAX: usize = 100;
 pub(super) const PASSING_ARROWS: &str = "the middle of long arrows";
+/// Dots that are closer together leave no way between them.
+const ROUTED_STEP_MIN_PX: f32 = 20.0;
+/// An arrow also avoids the events this far outside the view, so that it keeps its shape when they come in.
+const NEARBY_STEPS: u32 = 24;
 /// How far beyond a row's edge an arrow aims if its end is more than a row away. Otherwise it would
 /// lie on its lane.
 const BEYOND_PX: f32 = 70.0;
@@ -227,7 +234,31 @@ impl LogRow<'_> {
             let ArrowHitbox { from, to, .. } = line.hitbox;
             from.1.max(to.1) >= self.clip.y && from.1.min(to.1) <= self.clip.bottom()
         });
+        if self.viewport.step_px >= ROUTED_STEP_MIN_PX {
+            self.keep_off_events(steps, &mut lines);
+        }
         lines
+    }
+
+    /// Events stand on a grid, so a straight arrow often hits one, and would seem to leave from it.
+    fn keep_off_events(&self, steps: &RangeInclusive<u32>, lines: &mut [ArrowLine]) {
+        // A figure's row has no lanes for the events of other rows.
+        let margin = if self.is_figure { 0 } else { NEARBY_STEPS };
+        let last = (steps.end() + margin).min(self.log.steps());
+        let nearby = steps.start().saturating_sub(margin)..=last;
+        let mut dots = FootprintIndex::new(Orientation::Right);
+        for &event in self.log.events_in(&nearby) {
+            if self.log.gap_hiding(event).is_none() {
+                let at = self.event_position(event);
+                dots.insert(Footprint::disc(at, MARK_RADIUS), Some(at));
+            }
+        }
+        for line in lines {
+            let ArrowHitbox { from, to, .. } = line.hitbox;
+            if from.1 != to.1 {
+                line.bends = bends_around(&dots, from, to);
+            }
+        }
     }
 
     fn end_points(&self, arrow: &LogArrow) -> [Point; 2] {

@@ -1,6 +1,7 @@
 //! Finds a way for an arrow that touches no marks except those at its ends: a straight line, or
 //! else one gentle curve.
 
+use super::footprint::{Footprint, FootprintIndex};
 use crate::scene::Point;
 use crate::scene::geometry::{distance, lerp};
 
@@ -42,6 +43,44 @@ pub(crate) fn route(
         }
     }
     best
+}
+
+/// The inner points of an arrow among marks that cannot move. It has none if it is straight.
+pub(crate) fn bends_around(
+    marks: &FootprintIndex<Option<Point>>,
+    from: Point,
+    to: Point,
+) -> Vec<Point> {
+    let (_, path) = route(from, to, 1.0, &|path| {
+        weigh_collisions(marks, path, from, to)
+    });
+    path[1..path.len() - 1].to_vec()
+}
+
+/// How bad it is that a path comes close to marks other than those at the arrow's ends. An event
+/// counts twice, because it would seem to relay the message. An event is stored with its centre, and
+/// a chip with `None`.
+fn weigh_collisions(
+    marks: &FootprintIndex<Option<Point>>,
+    path: &[Point],
+    from: Point,
+    to: Point,
+) -> usize {
+    let touches = |is_event: bool| {
+        path.windows(2).any(|piece| {
+            let corridor = Footprint::of_segment(piece[0], piece[1], CLEARANCE);
+            marks.any_overlapping(&corridor, |mark, at| match at {
+                Some(at) => is_event && at != from && at != to,
+                // A chip at the end of the arrow cannot be avoided.
+                None => !is_event && mark.distance_to(from).min(mark.distance_to(to)) > CLEARANCE,
+            })
+        })
+    };
+    if touches(true) {
+        2
+    } else {
+        usize::from(touches(false))
+    }
 }
 
 /// Like [`route`], for a message to the sender's own lane while time runs down. It needs a loop to
