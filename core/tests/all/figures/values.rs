@@ -87,6 +87,15 @@ fn zookeeper_shows_the_watched_node_and_an_outdated_token() {
 }
 
 #[test]
+fn a_hold_count_is_written_in_full_within_one_gap_in_time() {
+    let (run, index) = run_builtin_with_index("zk-lock", "no-count");
+    let text = labels(&run, &index, RIGHT);
+    assert!(text.contains("hold count 1"), "{text}");
+    // The gaps before and after it last 65 and 90 ms.
+    assert!(text.contains("155 ms pass"), "{text}");
+}
+
+#[test]
 fn a_put_shows_its_value_once_its_key_has_two() {
     let script = "lab causal-kv; client1 put node1 cart milk; client2 put node2 cart eggs";
     assert_drawn(scripted(script), &["put cart = milk", "put cart = eggs"]);

@@ -67,6 +67,7 @@ impl Drawing<'_> {
             },
             is_heavy,
             wordings: Vec::new(),
+            bare_label: None,
             kind: kind_of_message(self.run, Some(message), hitbox.link || message == NONE),
         }
     }

@@ -149,6 +149,7 @@ fn append_hint(message: &Message) -> MessageHint {
     append.saying(&[
         &format!("AppendEntries: {indices}"),
         &format!("Append {indices}"),
+        "Append",
     ])
 }
 

@@ -204,6 +204,7 @@ impl RunRow<'_> {
         let mut line = self.styled_line(hitbox, &drawn.hint, end);
         if !line.wordings.is_empty() {
             line.wordings = self.drawing.wordings_of(drawn);
+            line.bare_label = self.drawing.label_without_value(drawn);
         } else if self.ends_in_foreign_box(drawn) {
             line.wordings = self.drawing.label_without_box(drawn);
         }

@@ -342,6 +342,7 @@ impl LogRow<'_> {
             alpha,
             dash: (!arrow.is_certain).then_some(UNCERTAIN_DASH),
             is_heavy: is_backwards,
+            bare_label: None,
             wordings: arrow.label.iter().map(ToString::to_string).collect(),
         }
     }

@@ -63,6 +63,8 @@ pub struct ArrowLine {
     pub(crate) is_heavy: bool,
     /// The label, longest wording first.
     pub(crate) wordings: Vec<String>,
+    /// Its label without a value, for an axis that has no room for that.
+    pub(crate) bare_label: Option<String>,
     /// The kind of its message. Labels of one kind get the same wording.
     pub(crate) kind: &'static str,
 }
@@ -87,6 +89,7 @@ impl ArrowLine {
             dash: None,
             is_heavy: false,
             wordings: Vec::new(),
+            bare_label: None,
             kind: "",
         }
     }
@@ -359,6 +362,7 @@ impl Painter {
                     && (first.stroke == Stroke::Faint) == is_faint
                     && written.contains(&look(position)) == may_repeat
                     && let Some(choice) = choose(self, position, texts[position])
+                        .or_else(|| choose(self, position, first.bare_label.as_deref()?))
                 {
                     self.write_arrow_label(choice, label_style(first));
                     written.push(look(position));

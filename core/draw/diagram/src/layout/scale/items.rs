@@ -7,6 +7,7 @@ use super::LabelRoom;
 use crate::index::BandStart;
 use crate::index::DiagramIndex;
 use crate::index::axis::Axis;
+use crate::index::changes_status;
 use crate::layout::painter::{
     BAND_FONT, CHIP_GAP, LABEL_FONT, MARK_SPACING, SMALL_FONT, chip_width,
 };
@@ -86,6 +87,7 @@ pub(super) struct ArrowNeed {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) enum ItemKind {
     Chip,
+    Fault,
     StartOfFold,
     #[default]
     Other,
@@ -236,7 +238,11 @@ impl<'a> Collector<'a> {
                 lane: Some(mark.lane),
                 half_width: width / 2.0,
                 is_attached: mark.is_attached,
-                kind: chip.map_or(ItemKind::Other, |_| ItemKind::Chip),
+                kind: match chip {
+                    Some(_) => ItemKind::Chip,
+                    None if changes_status(mark.kind) => ItemKind::Fault,
+                    None => ItemKind::Other,
+                },
                 clock_px: self.clock_px(mark),
                 heading_px: heading.map_or(0.0, |text| {
                     self.extent(text_width(text, SMALL_FONT, true) + HEADING_PADDING, 30.0)
@@ -471,6 +477,17 @@ impl<'a> Collector<'a> {
         Some(first + same.position(|item| item.band.is_none() && !item.is_sequential)?)
     }
 
+    /// The wording of an arrow that the axis makes room for.
+    fn label_with_room(&self, drawn: &Transmission) -> Option<String> {
+        if self.drawing.value_on(drawn.arrow.message).is_some() {
+            self.drawing.wordings_of(drawn).pop()
+        } else if let Some(wordings) = &drawn.hint.wordings {
+            wordings.get(wordings.len() / 2).cloned()
+        } else {
+            Some(self.run.display_message_label(drawn.arrow.message))
+        }
+    }
+
     /// Ties the end of each arrow to its start, and gives the first arrow of each round room for
     /// the label.
     pub(super) fn link_arrows(&mut self) {
@@ -496,15 +513,8 @@ impl<'a> Collector<'a> {
                     && value(other) == value(drawn)
                     && (drawn.hint.wordings.is_some() || other.arrow.origin == drawn.arrow.origin)
             };
-            let label = if in_transit.iter().any(|(other, _)| is_same(other)) {
-                None
-            } else if self.drawing.value_on(drawn.arrow.message).is_some() {
-                self.drawing.wordings_of(drawn).pop()
-            } else if let Some(wordings) = &drawn.hint.wordings {
-                wordings.get(wordings.len() / 2).cloned()
-            } else {
-                Some(self.run.display_message_label(drawn.arrow.message))
-            };
+            let is_first = !in_transit.iter().any(|(other, _)| is_same(other));
+            let label = is_first.then(|| self.label_with_room(drawn)).flatten();
             let width = label.as_ref().map_or(0.0, |label| {
                 text_width(&self.drawing.words.apply(label), LABEL_FONT, true)
             });

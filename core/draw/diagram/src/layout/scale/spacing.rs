@@ -510,21 +510,32 @@ impl Spacing {
         all
     }
 
-    /// The grey columns, given each item's position.
+    /// The grey columns, given each item's position. Two become one, unless a message or a fault lies
+    /// between them.
     fn silences(&self, px: &[f32]) -> Vec<Silence> {
-        let mut all = Vec::new();
+        let mut all: Vec<Silence> = Vec::new();
         let mut reached = 0.0_f32;
+        let mut is_adjacent = false;
         for (i, pair) in self.items.windows(2).enumerate() {
             reached = reached.max(px[i]);
+            is_adjacent &= pair[0].lane.is_some()
+                && pair[0].arrow.is_none()
+                && pair[0].kind != ItemKind::Fault;
             if pair[1].interval == Interval::Silence && !self.has_columns {
-                let from_px = reached + pair[1].overhang + SILENCE_MARGIN_PX;
-                let to_px = px[i + 1] - SILENCE_MARGIN_PX;
+                let own_start = (
+                    pair[0].at_us,
+                    reached + pair[1].overhang + SILENCE_MARGIN_PX,
+                );
+                let previous = all.pop_if(|_| is_adjacent);
+                let (from_us, from_px) =
+                    previous.map_or(own_start, |first| (first.from_us, first.from_px));
                 all.push(Silence {
-                    from_us: pair[0].at_us,
+                    from_us,
                     to_us: pair[1].at_us,
                     from_px,
-                    to_px,
+                    to_px: px[i + 1] - SILENCE_MARGIN_PX,
                 });
+                is_adjacent = true;
             }
         }
         all

@@ -1,6 +1,7 @@
 //! The words of a drawing's arrows, and the remarks that explain it.
 
 use super::{Drawing, Mark, Transmission};
+use crate::index::Arrow;
 use crate::index::message_kinds::label_wordings;
 use crate::select::values::Values;
 use lightcone_trace::hints::MessageHint;
@@ -28,12 +29,20 @@ impl Drawing<'_> {
     fn original_wordings(&self, message: MessageId, copy: u16, hint: &MessageHint) -> Vec<String> {
         let wordings = label_wordings(self.run, self.index, message, copy, hint);
         let value = self.value_on(message).filter(|_| copy <= 1);
-        // No shorter wording remains, because a size must not drop the value.
+        // No shorter wording remains, or a layout would choose it rather than make room.
         match (value, wordings.last()) {
             (Some(value), Some(shortest)) => vec![format!("{shortest} ({value})")],
             (Some(value), None) => vec![value.into()],
             (None, _) => wordings,
         }
+    }
+
+    /// `None` unless an arrow has a value, and a label besides.
+    pub(crate) fn label_without_value(&self, drawn: &Transmission) -> Option<String> {
+        let Arrow { message, copy, .. } = drawn.arrow;
+        self.value_on(message)?;
+        let shortest = label_wordings(self.run, self.index, message, copy, &drawn.hint).pop()?;
+        Some(self.words.apply(&shortest))
     }
 
     pub(crate) fn value_on(&self, message: MessageId) -> Option<&str> {

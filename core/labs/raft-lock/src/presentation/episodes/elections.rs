@@ -309,11 +309,11 @@ impl Observer<'_, '_> {
             self.tell(episode, Fact::TimeoutAfterLoss);
         }
 
+        let follows_silence = !(is_in_minority || is_provoked && has_leader);
         let last_heartbeat = self.server(node).last_heartbeat.take();
         let election = Election {
             term,
-            last_heartbeat: last_heartbeat
-                .filter(|_| !is_in_minority && !(is_provoked && has_leader)),
+            last_heartbeat: last_heartbeat.filter(|_| follows_silence),
             is_in_minority,
             ..Election::default()
         };

@@ -214,7 +214,9 @@ impl Writer<'_, '_> {
                 let verb = if nested.acquired { "re-enter" } else { "keep" };
                 let lock = lock_name(&nested.path);
                 let count = nested.hold_count;
+                let value = NamedValue::AtEvent(self.id, format!("hold count {count}"));
                 self.says(verb, format!("{lock}, with a hold count of {count}"))
+                    .naming([value])
             }
 
             (Fact::Queued(node, obstacle, ahead), _) => {
