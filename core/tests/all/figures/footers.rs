@@ -96,3 +96,20 @@ fn the_dot_of_a_bar_is_on_the_sender() {
         "{dots:?}"
     );
 }
+
+#[test]
+fn bars_are_explained_only_if_one_is_drawn() {
+    for (lab, id, has_bars) in [
+        ("zk-lock", "counter", false),
+        ("raft-lock", "new-leader", true),
+    ] {
+        let (run, index) = run_builtin_with_index(lab, id);
+        let choices = Choices {
+            detail: DetailLevel::Overview,
+            ..Choices::of(&run, &index)
+        };
+        let view = fit_figure(&run, &index, &choices, DOWN);
+        let scene = lay_out(&run, &index, &view, &run.frame());
+        assert_eq!(scene.footer.note.text().contains("Bar:"), has_bars, "{id}");
+    }
+}

@@ -118,8 +118,9 @@ impl Drawing<'_> {
 
     pub(crate) fn explain_bars(&self) -> Option<String> {
         let mut bars = self.plan?.bars.range(self.selection.records.clone());
-        bars.next()
-            .map(|_| "Bar: a round of messages, led by the filled dot.".into())
+        // A round within a group's lane has no bar.
+        bars.any(|(&id, _)| self.bar(id).is_some())
+            .then(|| "Bar: a round of messages, led by the filled dot.".into())
     }
 
     /// Names the processes that share a lane, since the sentences speak of them singly.
