@@ -200,6 +200,11 @@ impl RunRow<'_> {
                     let xs = [x + gap, x - gap - w];
                     places.extend(xs.map(|x| (Rect { x, y, w, h }, 0.04 * gap)));
                 }
+                // The name of a violation needs the room above its event.
+                let represents = |id: RecordId| id == mark.id || mark.shared.contains(&id);
+                if self.emphasis(&represents).is_wrong {
+                    places.retain(|(place, _)| place.bottom() > spot.at.1);
+                }
                 if let Some(place) = self.painter.placer.place_anyhow(&places, FORBIDDEN) {
                     self.painter.write(place, value.clone(), font);
                 }
