@@ -18,7 +18,7 @@ concurrency:
 
 env:
   # The version that we test. It overrides rust-toolchain.toml.
-  RUSTUP_TOOLCHAIN: '1.95'
+  RUSTUP_TOOLCHAIN: '1.100'
 
 jobs:
   build:
@@ -28,7 +28,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - run: rustup toolchain install ${{ env.RUSTUP_TOOLCHAIN }} --profile minimal --target wasm32-unknown-unknown
       - uses: actions/cache@v5
         with:

@@ -11,7 +11,7 @@ permissions:
 
 env:
   # The version that we test. It overrides rust-toolchain.toml.
-  RUSTUP_TOOLCHAIN: '1.95'
+  RUSTUP_TOOLCHAIN: '1.100'
 
 jobs:
   build:
@@ -41,7 +41,7 @@ jobs:
       - if: matrix.part == 'site'
         uses: actions/setup-node@v7
         with:
-          node-version: 22
+          node-version: 26
       - run: rustup toolchain install ${{ env.RUSTUP_TOOLCHAIN }} --profile minimal
       - run: cargo xtask release ${{ matrix.part }}
       - uses: actions/upload-artifact@v7

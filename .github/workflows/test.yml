@@ -11,7 +11,7 @@ permissions:
 
 env:
   # The version that we test. It overrides rust-toolchain.toml.
-  RUSTUP_TOOLCHAIN: '1.95'
+  RUSTUP_TOOLCHAIN: '1.100'
 
 jobs:
   test:
@@ -25,7 +25,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 26
       - run: rustup toolchain install ${{ env.RUSTUP_TOOLCHAIN }} --profile minimal --component rustfmt --component clippy --target wasm32-unknown-unknown
       - uses: actions/cache@v5
         with:

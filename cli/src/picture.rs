@@ -125,11 +125,15 @@ fn texts_in(group: &usvg::Group) -> Vec<&usvg::Text> {
 
 fn parse_svg(svg: &str, fonts: &Arc<fontdb::Database>) -> Result<usvg::Tree, Failure> {
     let options = usvg::Options {
-        fontdb: Arc::clone(fonts),
         font_family: "Lightcone Sans".into(),
         ..usvg::Options::default()
     };
-    let parse = |svg: &str| usvg::Tree::from_str(svg, &options);
+    let database = Arc::clone(fonts);
+    let resolvers = usvg::Resolvers {
+        font: &usvg::FontdbResolver::new(|| database),
+        ..usvg::Resolvers::default()
+    };
+    let parse = |svg: &str| usvg::Tree::from_str(svg, &options, &resolvers);
     let measure = |svg: &str| {
         Some(
             texts_in(parse(svg).ok()?.root())

@@ -119,7 +119,7 @@ fn check_code_size(module: &[u8]) -> Result<(), String> {
     let data_start = Parser::new(0)
         .parse_all(module)
         .find_map(|payload| match payload {
-            Ok(Payload::DataSection(section)) => Some(section.range().start),
+            Ok(Payload::DataSection(section)) => Some(section.range().start as usize),
             _ => None,
         });
     match data_start.unwrap_or(module.len()) {

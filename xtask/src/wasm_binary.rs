@@ -1,5 +1,6 @@
 //! The pieces of the wasm binary format that the build writes.
 
+use std::ops::Range;
 use wasmparser::{BinaryReader, BinaryReaderError, Parser, Payload};
 
 /// The magic number and the version.
@@ -11,6 +12,11 @@ const FUNCTION_NAMES_SUBSECTION: u8 = 1;
 pub(crate) fn push_sized(bytes: &[u8], out: &mut Vec<u8>) {
     push_leb128(bytes.len(), out);
     out.extend(bytes);
+}
+
+/// wasmparser gives positions as 64-bit numbers.
+pub(crate) fn bytes_in(module: &[u8], range: Range<u64>) -> &[u8] {
+    &module[range.start as usize..range.end as usize]
 }
 
 pub(crate) fn push_leb128(mut number: usize, out: &mut Vec<u8>) {
@@ -30,7 +36,7 @@ pub(crate) fn strip_custom_sections(module: &[u8]) -> Result<Vec<u8>, BinaryRead
             .filter(|(id, _)| *id != CUSTOM_SECTION)
         {
             out.push(id);
-            push_sized(&module[range], &mut out);
+            push_sized(bytes_in(module, range), &mut out);
         }
     }
     Ok(out)

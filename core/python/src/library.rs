@@ -2,12 +2,12 @@
 //! machine.
 
 use crate::native::define_function;
-use blake2::digest::core_api::{Buffer, UpdateCore, VariableOutputCore};
+use blake2::digest::block_api::{Buffer, UpdateCore, VariableOutputCore};
 use rustpython_vm::buffer::{FormatSpec, struct_error_type};
 use rustpython_vm::builtins::{PyBytesRef, PyTupleRef};
 use rustpython_vm::{PyObject, PyObjectRef, PyResult, VirtualMachine};
 use sha2::Digest;
-use sha3::digest::ExtendableOutput;
+use shake::ExtendableOutput;
 
 pub(crate) fn define_all(module: &PyObject, vm: &VirtualMachine) -> PyResult<()> {
     define_function(module, "digest", digest, vm)?;
@@ -42,8 +42,8 @@ fn digest(algorithm: String, data: PyBytesRef) -> Option<Vec<u8>> {
 fn shake(bits: u32, data: PyBytesRef, length: u32) -> Vec<u8> {
     let mut output = vec![0; length as usize];
     match bits {
-        128 => sha3::Shake128::digest_xof(data.as_bytes(), &mut output),
-        _ => sha3::Shake256::digest_xof(data.as_bytes(), &mut output),
+        128 => shake::Shake128::digest_xof(data.as_bytes(), &mut output),
+        _ => shake::Shake256::digest_xof(data.as_bytes(), &mut output),
     }
     output
 }
@@ -62,12 +62,7 @@ fn blake2(
         mut core: Core,
         mut buffer: Buffer<Core>,
         data: &[u8],
-    ) -> Vec<u8>
-    where
-        Core::BlockSize: blake2::digest::typenum::IsLess<blake2::digest::consts::U256>,
-        blake2::digest::typenum::Le<Core::BlockSize, blake2::digest::consts::U256>:
-            blake2::digest::typenum::NonZero,
-    {
+    ) -> Vec<u8> {
         buffer.digest_blocks(data, |blocks| core.update_blocks(blocks));
         let mut output = Default::default();
         core.finalize_variable_core(&mut buffer, &mut output);

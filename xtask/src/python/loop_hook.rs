@@ -1,7 +1,7 @@
 //! Inserts a call into every loop of a wasm module, which lets the interpreter's watchdog interrupt
 //! any code.
 
-use crate::wasm_binary::{HEADER, push_leb128, push_sized};
+use crate::wasm_binary::{HEADER, bytes_in, push_leb128, push_sized};
 use wasmparser::{BinaryReaderError, ExternalKind, FunctionBody, Operator, Parser, Payload};
 
 /// The exported function that is called. It has no parameters and no results.
@@ -57,7 +57,7 @@ fn rewrite(module: &[u8]) -> Result<Option<Vec<u8>>, BinaryReaderError> {
             if id == CODE_SECTION {
                 &code
             } else {
-                &module[range]
+                bytes_in(module, range)
             },
             &mut out,
         );
@@ -80,16 +80,16 @@ fn rewrite_function(
         let end = operators.original_position();
         match operator {
             Operator::Loop { .. } => {
-                out.extend(&module[copied..end]);
+                out.extend(bytes_in(module, copied..end));
                 out.push(CALL_OPCODE);
                 push_leb128(hook as usize, &mut out);
             }
             Operator::Call { .. } if index == hook => {
                 out.extend(
                     [
-                        &module[copied..start],
+                        bytes_in(module, copied..start),
                         &SKIP_RED_ZONE,
-                        &module[start..end],
+                        bytes_in(module, start..end),
                         &RETURN_TO_RED_ZONE,
                     ]
                     .concat(),
@@ -99,7 +99,7 @@ fn rewrite_function(
         }
         copied = end;
     }
-    out.extend(&module[copied..function.range().end]);
+    out.extend(bytes_in(module, copied..function.range().end));
     Ok(out)
 }
 

@@ -4,9 +4,8 @@
 //! 0.5 reserves half of the counter for weak references, which it never counts there:
 //! <https://github.com/RustPython/RustPython/issues/8469>.
 //!
-//! Version 0.6 has the fix, but its parser needs Rust 1.96. It also changes the trace hashes of
-//! released programs: it orders `a & b` like the smaller set instead of like `b`, and rewords dozens
-//! of error messages.
+//! Version 0.6 has the fix, but changes the trace hashes of released programs: it orders `a & b` like
+//! the smaller set instead of like `b`, and rewords dozens of error messages.
 
 use crate::process::cargo_packages;
 use std::path::{Path, PathBuf};

@@ -68,8 +68,8 @@ pub(super) fn scripts(root: &Path, count: &mut TestCounts) -> Result<(), String>
     }
     let types = "check --python-version 3.14 --extra-search-path core/python/runtime core/python";
     for (tool, version, args) in [
-        ("ruff", "0.17.8", "check --no-cache"),
-        ("ty", "1.5.0", types),
+        ("ruff", "0.17.9", "check --no-cache"),
+        ("ty", "1.6.0", types),
     ] {
         match pip::package(root, tool, version) {
             Ok(folder) => checks.push(command(

@@ -6,8 +6,8 @@ use crate::process::{command, output, run};
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-/// The oldest Node that Playwright runs on.
-const OLDEST: u32 = 20;
+/// The version that `e2e/package.json` asks for.
+const OLDEST: u32 = 26;
 
 /// Whether a recent enough Node is installed.
 pub(crate) fn present(root: &Path) -> bool {

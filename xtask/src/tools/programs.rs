@@ -31,36 +31,10 @@ enum Source {
 /// Its version must be that of the library.
 pub(crate) const WASM_BINDGEN: Program = Program {
     name: "wasm-bindgen",
-    version: "0.2.130",
+    version: "0.2.132",
     accepts_newer: false,
-    archives: "https://github.com/wasm-bindgen/wasm-bindgen/releases/download/0.2.130/wasm-bindgen-0.2.130-",
-    downloads: &[
-        (
-            "linux-x86_64",
-            "x86_64-unknown-linux-musl.tar.gz",
-            "9687f3bb551b9f66f37ed32a40d7913a00f7962db653054e56857bc306c3227f",
-        ),
-        (
-            "linux-aarch64",
-            "aarch64-unknown-linux-musl.tar.gz",
-            "99ffc93ce80081b91632e2b539b782821a8f3439ab0fddc645287462b2f55d3d",
-        ),
-        (
-            "macos-x86_64",
-            "x86_64-apple-darwin.tar.gz",
-            "eb209c115b7cb95832423c1aa3f4d06d6c53f63ef74fc4b6fb79ef0b2eea5f10",
-        ),
-        (
-            "macos-aarch64",
-            "aarch64-apple-darwin.tar.gz",
-            "b90ddb9357f584b1af897d58ad77e4cce2b48fc17e2a967bc249a87f72809444",
-        ),
-        (
-            "windows-x86_64",
-            "x86_64-pc-windows-msvc.tar.gz",
-            "844d23f1b56097549b936dd2e0d561fadebc1e8c9e985d5068b6b919654104ad",
-        ),
-    ],
+    archives: "",
+    downloads: &[],
     source: Source::Folder("xtask/bindgen"),
 };
 
@@ -217,11 +191,7 @@ mod tests {
                 "{package}"
             );
         }
-        assert!(
-            [WASM_BINDGEN, MDBOOK]
-                .iter()
-                .all(|tool| tool.archives.matches(tool.version).count() == 2)
-        );
+        assert_eq!(MDBOOK.archives.matches(MDBOOK.version).count(), 2);
     }
 
     #[cfg(unix)]

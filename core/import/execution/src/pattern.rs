@@ -134,8 +134,9 @@ impl PatternSearch<'_> {
         };
         for message in candidates.iter().take(CANDIDATES_MAX) {
             let used = events
-                .chunks_exact(2)
-                .any(|pair| pair == [message.send, message.receive]);
+                .as_chunks()
+                .0
+                .contains(&[message.send, message.receive]);
             let Some(next) = self.try_extend(lanes, arrow, *message) else {
                 continue;
             };

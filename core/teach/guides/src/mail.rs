@@ -2,14 +2,15 @@
 
 use lightcone_base::decode::decode;
 use mail_parser::mailbox::mbox::MessageIterator;
-use mail_parser::{HeaderName, Message, MessageParser, PartType};
+use mail_parser::{HeaderName, Message, MessageParser, PartKind};
 
 /// For each message, the texts of its parts. `None` if the text is not MIME mail.
 pub(crate) fn split_messages(text: &str) -> Option<Vec<Vec<String>>> {
     let parser = MessageParser::default();
     parser
         .parse_headers(text)?
-        .header(HeaderName::MimeVersion)?;
+        .headers()
+        .get(HeaderName::MimeVersion)?;
     let read = |raw: &[u8]| parser.parse(raw).map(|message| texts_of(&message));
     if text.starts_with("From ") {
         let mailbox = MessageIterator::new(text.as_bytes()).flatten();
@@ -19,18 +20,13 @@ pub(crate) fn split_messages(text: &str) -> Option<Vec<Vec<String>>> {
     }
 }
 
+/// The parts of forwarded messages count too.
 fn texts_of(message: &Message<'_>) -> Vec<String> {
-    let mut texts = Vec::new();
-    for part in &message.parts {
-        match &part.body {
-            PartType::Text(text) | PartType::Html(text) => texts.push(text.to_string()),
-            // Pictures and other binary attachments are left out.
-            PartType::Binary(bytes) | PartType::InlineBinary(bytes) => {
-                texts.extend(decode(bytes).map(|decoded| decoded.text))
-            }
-            PartType::Message(forwarded) => texts.extend(texts_of(forwarded)),
-            PartType::Multipart(_) => {}
-        }
-    }
-    texts
+    let texts = message.parts().filter_map(|part| match part.kind() {
+        PartKind::Text | PartKind::Html => part.text().map(String::from),
+        // Pictures and other binary attachments are left out.
+        PartKind::Binary | PartKind::InlineBinary => Some(decode(&part.decoded()).ok()?.text),
+        PartKind::Message(_) | PartKind::Multipart => None,
+    });
+    texts.collect()
 }

@@ -239,8 +239,8 @@ fn entries_of(row: &CardRow, changed: &[usize], kept: usize, is_short: bool) -> 
         _ => 0,
     };
     let mut entries = Vec::new();
-    for position in first..first + kept {
-        let mut item = row.items[position].clone();
+    for (position, item) in (first..).zip(&row.items[first..first + kept]) {
+        let mut item = item.clone();
         if is_short && let Some(short) = item.short_text.take() {
             item.text = short;
         }

@@ -125,8 +125,7 @@ impl LabelPlacer {
         let top = rect.y;
         let bottom = rect.bottom();
         let first = self.column(rect.x);
-        for position in first..self.column(rect.right()) + 1 {
-            let column = &self.columns[position];
+        for (position, column) in (first..).zip(&self.columns[first..=self.column(rect.right())]) {
             let stride = column.long_lines / LONG_LINES_MAX + 1;
             let mut next = 0;
             while let Some(line) = column.segments.get(next) {
