@@ -1,4 +1,5 @@
-//! The third stage: gives everything in a drawing its place.
+//! The third stage: gives everything in a drawing its place. It cannot reach the run, and
+//! gets its drawings from a [`Source`](crate::select::source::Source).
 
 pub(crate) mod axis;
 pub(crate) mod caption;
@@ -17,6 +18,5 @@ pub(crate) mod scale;
 pub(crate) mod screen_rows;
 pub(crate) mod sheet;
 mod styling;
-pub(crate) mod unmatched;
 pub(crate) mod view;
 pub(crate) mod wording;

@@ -5,8 +5,8 @@
 //! | [`index`] | The facts and causes of a run, growing with it |
 //! | `select` | A [`Selection`] of what is drawn, from the user's [`Choices`] |
 //! | [`scene`] | Nothing: it defines shapes, text, the theme and geometry |
-//! | [`layout`] | A [`scene::Scene`], from a selection in the space of a [`DiagramView`] |
-//! | `plan` | The automatic choices, for which it measures a layout at one reference size |
+//! | [`layout`] | A [`scene::Scene`], from a drawing in the space of a [`DiagramView`]. It knows no run. |
+//! | `plan` | The automatic choices, for which it measures a layout at one reference size. It has the functions that lay out a run. |
 //! | [`mod@write`] | SVG, from a scene. The page paints the same scene on a canvas. |
 //!
 //! Drawing never affects a run, so floats are safe here. This crate depends on no particular lab:
@@ -29,11 +29,10 @@ pub use index::message_kinds::{
 pub use index::names::{display_event_name, drawn_event_name, event_name};
 pub use index::time_range::axis_range;
 pub use index::{Arrow, DiagramIndex, IdleGap, Phase, PhaseTracker, changes_status, has_mark};
-pub use layout::axis::{is_dense, lay_out, readable_height, ring_upcoming_event, visible_records};
-pub use layout::caption::{Caption, FigureText, OmittedTexts, PartText};
+pub use layout::caption::OmittedTexts;
 pub use layout::defects::Defects;
 pub use layout::figure::RunFigure;
-pub use layout::fit::{FigureRequest, FigureSize, fit_selection};
+pub use layout::fit::{FigureRequest, FigureSize};
 pub use layout::framing::Framing;
 pub use layout::history::{
     HistoryFigure, HistoryGeometry, HistoryViewport, LinearizationPoint, OperationBar,
@@ -49,10 +48,14 @@ pub use layout::rows::Paper;
 pub use layout::scale::{AxisScale, StepHeading, Timeline};
 pub use layout::screen_rows::{LaneHeading, Rows, RowsWindow, StepRow};
 pub use layout::sheet::ImportedFigure;
-pub use layout::unmatched::{UnmatchedLabel, unmatched_labels};
 pub use layout::view::{Cursor, DiagramView, Mode};
+pub use plan::entry::{
+    fit_selection, is_dense, lay_out, readable_height, ring_upcoming_event, visible_records,
+};
+pub use plan::unmatched::{UnmatchedLabel, unmatched_labels};
 pub use plan::{automatic_detail, figure_view, fit_figure, plan, plan_run};
 pub use scene::geometry::Orientation;
+pub use select::caption::{Caption, FigureText, PartText};
 pub use select::choices::{Choices, DetailLevel, KeptLanes, default_clocks};
 pub use select::default_view::{
     DefaultView, FIT_TOLERANCE, default_view, landing_time_us, range_with_margins,

@@ -1,10 +1,13 @@
 //! The one planner. It makes the automatic choices of a run's drawing, by measuring it at a reference
 //! size. The screen and every export start from its result, so they draw the same.
 
+pub(crate) mod entry;
+pub(crate) mod unmatched;
+
 use crate::index::DiagramIndex;
 use crate::index::axis::Axis;
 use crate::layout::fit::page::{ROWS_MARKS_MAX, rank};
-use crate::layout::fit::{FigureRequest, FigureSize, Fitter, fit_selection};
+use crate::layout::fit::{FigureRequest, FigureSize, Fitter};
 use crate::layout::framing::is_clean_row;
 use crate::layout::preset::FigurePreset;
 use crate::layout::view::DiagramView;
@@ -14,6 +17,8 @@ use crate::select::overview::StepDetail;
 use crate::select::pointer::Pointer;
 use crate::select::selection::Selection;
 use crate::select::selector::Selector;
+use crate::select::source::Source;
+use entry::fit_selection;
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, builder_for_clocks};
 use lightcone_spec::ClockLabels;
@@ -73,7 +78,7 @@ fn prefers_rows(selector: &Selector, summary: &Selection) -> bool {
         ..DiagramView::whole(width, 0, 0.0, 1.0)
     };
     view.selection.add_idle_lanes(run, index, None);
-    !is_clean_row(run, index, &view)
+    !is_clean_row(Source::new(run, index), &view)
 }
 
 /// `None` if the run is too long for rows. A short one does not need this, so it stays out of the
@@ -118,6 +123,7 @@ fn clearest_rows(selector: &Selector) -> Selection {
         return selector.steps_in_rows(StepDetail::Arrows);
     }
 
+    let source = Source::new(run, index);
     let mut passable = None;
     let mut others = Vec::new();
     for detail in summary
@@ -129,7 +135,7 @@ fn clearest_rows(selector: &Selector) -> Selection {
             Some(detail) => selector.steps_in_rows(detail),
             None => selector.summary_in_rows(),
         };
-        let fitter = Fitter::new(run, index, selection.clone(), Pointer::default(), request);
+        let fitter = Fitter::new(source, selection.clone(), Pointer::default(), request);
         match fitter.judge_rows() {
             Some(figure) if figure.is_clean() => return selection,
             Some(figure) if figure.is_passable() && selector.is_authored() => return selection,

@@ -33,7 +33,7 @@ impl<'a> CauseCheck<'a> {
         view: &'a DiagramView,
         scene: &'a Scene,
     ) -> CauseCheck<'a> {
-        let (first, end) = visible_records(run.trace(), index, view);
+        let (first, end) = visible_records(run, index, view);
         CauseCheck {
             run,
             index,

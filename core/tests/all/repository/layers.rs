@@ -70,6 +70,8 @@ fn each_stage_of_the_diagram_imports_only_from_earlier_ones() {
         let allowed: &[&str] = match module {
             // A scene knows nothing of runs.
             "scene" => &["scene"],
+            // A layout gets only drawings.
+            "layout" => &["select", "scene", "layout"],
             _ => &STAGES[..=stage],
         };
         for (number, line) in code(text) {
@@ -84,6 +86,21 @@ fn each_stage_of_the_diagram_imports_only_from_earlier_ones() {
         }
     }
     assert!(import_count > files.len());
+}
+
+#[test]
+fn the_diagrams_layout_knows_nothing_of_runs() {
+    const WAYS_TO_A_RUN: [&str; 4] = ["lightcone_engine", "Scenario", "Trace", "frame::"];
+    let stage = |name: &str| {
+        let mut files = sources(&["core/draw/diagram/src"]);
+        files.retain(|(path, _)| path.starts_with(&format!("core/draw/diagram/src/{name}")));
+        assert!(!files.is_empty());
+        files
+    };
+    assert_eq!(uses(&stage("layout"), &WAYS_TO_A_RUN), [""; 0]);
+    for way in WAYS_TO_A_RUN {
+        assert!(!uses(&stage("plan"), &[way]).is_empty(), "{way}");
+    }
 }
 
 #[test]

@@ -560,7 +560,7 @@ fn fitted_view(
     // The marks add sentences about the selected events to the caption. If one of those events lies
     // outside the figure, fit it again without marks.
     let shows_named_events = |view: &DiagramView| {
-        let (first, end) = visible_records(run.trace(), index, view);
+        let (first, end) = visible_records(run, index, view);
         view.selection
             .named
             .iter()

@@ -1,4 +1,4 @@
-//! From a run and a view to a scene: [`Drawing`] says what is drawn, [`Projection`] where, and
+//! A view along an axis: [`Drawing`] says what is drawn, [`Projection`] where, and
 //! [`Painter`] how.
 
 mod background;
@@ -16,10 +16,8 @@ mod ruler;
 mod steps;
 mod upcoming;
 
-pub use upcoming::ring_upcoming_event;
+pub(crate) use upcoming::ring_upcoming_event;
 
-use crate::index::DiagramIndex;
-use crate::index::axis::Axis;
 use crate::layout::figure::RunFigure;
 use crate::layout::legend::add_footer_of_view;
 use crate::layout::painter::{
@@ -29,14 +27,16 @@ use crate::layout::sheet;
 use crate::layout::view::DiagramView;
 use crate::scene::geometry::Orientation;
 use crate::scene::{Point, Rect, Scene};
-use crate::select::drawing::{Drawing, Side};
+use crate::select::drawing::{Drawing, Moment, Side};
 use crate::select::lanes::{Lane, Lanes};
 use crate::select::selection;
-use lightcone_engine::Run;
+use crate::select::source::Source;
+use crate::select::times::Axis;
+use crate::select::times::Times;
 use lightcone_split::split_point;
-use lightcone_trace::frame::Frame;
-use lightcone_trace::{NodeId, RecordId, Trace};
+use lightcone_trace::{NodeId, RecordId};
 use projection::Projection;
+use std::ops::Range;
 
 /// The width of the times beside the lanes when time runs downwards.
 pub(crate) const VERTICAL_RULER_WIDTH: f32 = 76.0;
@@ -69,8 +69,8 @@ pub(crate) fn row_height(lanes: &Lanes, spacing: f32) -> f32 {
 }
 
 /// The least height at which labels fit between the lanes of a view.
-pub fn readable_height(run: &Run, index: &DiagramIndex, view: &DiagramView) -> f32 {
-    row_height(&view.lanes(run, index), READABLE_LANE_SPACING)
+pub(crate) fn readable_height(source: Source, view: &DiagramView) -> f32 {
+    row_height(&view.lanes(source), READABLE_LANE_SPACING)
 }
 
 /// The length of the time axis in one row of a view.
@@ -83,47 +83,37 @@ pub(crate) fn axis_length(lanes: &Lanes, view: &DiagramView) -> f32 {
     (length - lane_names::names_extent(lanes, view) - RIGHT_MARGIN).max(1.0)
 }
 
-/// Lays out a view of a run.
-pub fn lay_out(run: &Run, index: &DiagramIndex, view: &DiagramView, frame: &Frame) -> Scene {
+pub(crate) fn lay_out(source: Source, view: &DiagramView) -> Scene {
     match view.step_rows() {
-        Some(_) => lay_out_down_the_page(run, index, view, frame),
-        None => lay_out_along_axis(run, index, view, frame),
+        Some(_) => lay_out_down_the_page(&source, view),
+        None => lay_out_along_axis(source, view),
     }
 }
 
 /// Lays out a view whose steps are rows. A short run does not need this, so it stays out of the
 /// page's first download.
 #[split_point("rows")]
-fn lay_out_down_the_page(
-    run: &Run,
-    index: &DiagramIndex,
-    view: &DiagramView,
-    frame: &Frame,
-) -> Scene {
-    RunFigure::new(run, index, view, frame, None).scene
+fn lay_out_down_the_page(source: &Source, view: &DiagramView) -> Scene {
+    RunFigure::of(*source, view, None).scene
 }
 
-pub(crate) fn lay_out_along_axis(
-    run: &Run,
-    index: &DiagramIndex,
-    view: &DiagramView,
-    frame: &Frame,
-) -> Scene {
+pub(crate) fn lay_out_along_axis(source: Source, view: &DiagramView) -> Scene {
     let rows = if view.orientation == Orientation::Right {
         view.rows.max(1)
     } else {
         1
     };
+    let moment = source.moment();
     let draw_rows = |height: f32| {
         let row_height = height / f32::from(rows);
-        let draw = |row: u8| RunRow::new(run, index, view, frame, row, row_height).draw();
+        let draw = |row: u8| RunRow::new(source, view, &moment, row, row_height).draw();
         sheet::stack(&mut (0..rows).map(draw))
     };
 
     // Paper has room below the figure, so a long footer takes none from the lanes.
     if view.footer && view.paper().is_some() {
         let mut scene = draw_rows(view.height - FOOTER_PX);
-        add_footer_of_view(&mut scene, run, view);
+        add_footer_of_view(&mut scene, source, view);
         return scene;
     }
 
@@ -131,9 +121,9 @@ pub(crate) fn lay_out_along_axis(
     if view.footer {
         // The footer's text, and so its height, depends on what is drawn. Measure it with the first
         // scene, and draw the rows again in the height that it leaves.
-        add_footer_of_view(&mut scene, run, view);
+        add_footer_of_view(&mut scene, source, view);
         scene = draw_rows(2.0 * view.height - scene.height);
-        add_footer_of_view(&mut scene, run, view);
+        add_footer_of_view(&mut scene, source, view);
         scene.height = scene.height.max(view.height);
     }
     scene
@@ -148,32 +138,23 @@ fn marks_max(view: &DiagramView) -> usize {
 }
 
 /// Whether a view has too many events for marks and arrows, and shows their density instead.
-pub fn is_dense(run: &Run, index: &DiagramIndex, view: &DiagramView) -> bool {
-    let (first, end) = visible_records(run.trace(), index, view);
-    view.drawing_of(run, index, first..end, marks_max(view))
+pub(crate) fn is_dense(source: Source, view: &DiagramView) -> bool {
+    view.drawing_of(source, visible_records(source, view), marks_max(view))
         .is_dense
 }
 
-/// First record that a view shows, and the one after the last.
-pub fn visible_records(
-    trace: &Trace,
-    index: &DiagramIndex,
-    view: &DiagramView,
-) -> (RecordId, RecordId) {
-    let records = match view.step_rows() {
-        Some(_) => view.selection.records_in(trace),
-        None => Projection::new(trace, index, view, 0.0, 1.0, None).records(),
-    };
-    (records.start, records.end)
+pub(crate) fn visible_records(source: Source, view: &DiagramView) -> Range<RecordId> {
+    match view.step_rows() {
+        Some(_) => source.records(&view.selection),
+        None => Projection::new(source.times(), view, 0.0, 1.0, None).records(),
+    }
 }
 
 /// One row of a diagram under construction. Most diagrams have only one.
 struct RunRow<'a> {
-    run: &'a Run,
-    trace: &'a Trace,
-    index: &'a DiagramIndex,
+    times: Times<'a>,
     view: &'a DiagramView,
-    frame: &'a Frame,
+    moment: &'a Moment,
     projection: Projection<'a>,
     drawing: Drawing<'a>,
     painter: Painter,
@@ -192,15 +173,14 @@ struct RunRow<'a> {
 
 impl<'a> RunRow<'a> {
     fn new(
-        run: &'a Run,
-        index: &'a DiagramIndex,
+        source: Source<'a>,
         view: &'a DiagramView,
-        frame: &'a Frame,
+        moment: &'a Moment,
         row: u8,
         height: f32,
     ) -> RunRow<'a> {
-        let trace = run.trace();
-        let lanes = view.lanes(run, index);
+        let times = source.times();
+        let lanes = view.lanes(source);
         let is_vertical = view.orientation == Orientation::Down;
 
         // The plot is what the names and the ruler leave.
@@ -224,15 +204,8 @@ impl<'a> RunRow<'a> {
 
         // The axis decides which records fall into this row.
         let is_wrapped = view.rows > 1 && !is_vertical;
-        let projection = Projection::new(
-            trace,
-            index,
-            view,
-            plot.x,
-            plot.w,
-            is_wrapped.then_some(row),
-        );
-        let drawing = view.drawing_of(run, index, projection.records(), marks_max(view));
+        let projection = Projection::new(times, view, plot.x, plot.w, is_wrapped.then_some(row));
+        let drawing = view.drawing_of(source, projection.records(), marks_max(view));
 
         // Spread the lanes over the plot. A process with several tracks is located at their middle.
         let track_spacing = track_spacing(&lanes, plot.h);
@@ -246,7 +219,7 @@ impl<'a> RunRow<'a> {
         let middle =
             |first: usize| f32::midpoint(lane_ys[first], lane_ys[lanes.tracks_from(first).end - 1]);
         let y_of = |node: usize| lanes.of_node(node as NodeId).map_or(OFF_SCREEN, middle);
-        let process_ys = (0..run.names().len()).map(y_of).collect();
+        let process_ys = (0..lanes.process_count()).map(y_of).collect();
 
         let size = (view.width, height);
         let mut painter = Painter::new(size, plot, plot.padded(7.0, 1.0), lane_ys, lane_spacing);
@@ -268,11 +241,9 @@ impl<'a> RunRow<'a> {
 
         let is_last_row = !is_wrapped || row + 1 == view.rows;
         RunRow {
-            run,
-            trace,
-            index,
+            times,
             view,
-            frame,
+            moment,
             projection,
             offending: drawing.offending_records(),
             drawing,
@@ -390,14 +361,14 @@ impl<'a> RunRow<'a> {
         if let Some(spot) = self.spot_of(id) {
             return Some(spot.at);
         }
-        let lane = self.drawing.lanes.of_node(self.trace.record(id).node)?;
+        let lane = self.drawing.lanes.of_node(self.drawing.node_of(id))?;
         Some((self.projection.x_of(id), self.lane_y(lane)))
     }
 
     /// The position of the current time. `None` in an export of the whole run.
     fn x_of_now(&self) -> Option<f32> {
         let now_us = self.view.cursor.now_us.or(self.view.cursor.seen_us)?;
-        Some(self.projection.x_of_cursor(self.frame.event, now_us))
+        Some(self.projection.x_of_cursor(self.moment.event, now_us))
     }
 }
 

@@ -3,11 +3,7 @@
 use crate::layout::painter::{Font, SMALL_FONT};
 use crate::scene::theme::ColourRole;
 use crate::scene::{Point, Scene, SceneItem, Shape};
-use lightcone_engine::Run;
-use lightcone_engine::story::{Story, part_for_clocks};
-use lightcone_spec::ClockLabels;
-use lightcone_trace::{Action, DropReason, PlannedAction, RecordId, RecordKind, drop_reason};
-use std::ops::Range;
+use crate::select::caption::Caption;
 
 const TITLE_FONT: Font = Font::PLAIN.sized(13.5).bold();
 const LINE_HEIGHT: f32 = 16.0;
@@ -50,115 +46,7 @@ impl OmittedTexts {
     }
 }
 
-/// The caption of a finished figure in the user's words, with what the picture leaves out.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct FigureText {
-    pub title: String,
-    pub settings: String,
-    /// With their numbers.
-    pub steps: Vec<(usize, String)>,
-    /// The closing sentence, and those about what the user has marked.
-    pub closing: Vec<String>,
-}
-
-/// What a figure says of a part of its run, in the place of the run's title and closing sentence.
-#[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct PartText {
-    pub(crate) caption: Caption,
-    pub(crate) outcome: String,
-}
-
-impl PartText {
-    /// `None` if the records have the whole story.
-    pub(crate) fn of(
-        run: &Run,
-        story: &Story,
-        records: &Range<RecordId>,
-        labels: ClockLabels,
-    ) -> Option<PartText> {
-        let mut steps = story.steps.iter();
-        if steps.all(|step| records.contains(&step.first) && records.contains(&step.told_until)) {
-            return None;
-        }
-        let part = part_for_clocks(run, records.clone(), labels);
-        Some(PartText {
-            caption: Caption::of_story(run, &part, None),
-            outcome: part.outcome,
-        })
-    }
-}
-
-/// What stands above a figure.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct Caption {
-    pub title: String,
-    /// The lab, what was run if it is unusual, and the seed.
-    pub settings: String,
-    pub link: Option<String>,
-}
-
-/// A sentence for a run whose links may lose messages, but have not. A reader would look for them.
-fn missing_loss(run: &Run) -> Option<&'static str> {
-    let scenario = run.scenario();
-    let starts_loss = |planned: &PlannedAction| match planned.act {
-        Action::Network(change) | Action::Link { change, .. } => change.loss_ppm > Some(0),
-        _ => false,
-    };
-    if scenario.network.loss_ppm == 0 && !scenario.acts.iter().any(starts_loss) {
-        return None;
-    }
-    let trace = run.trace();
-    let mut reasons = trace
-        .ids_of(RecordKind::Drop)
-        .map(|id| drop_reason(trace.record(id)))
-        .peekable();
-    if reasons.peek().is_none() {
-        return Some("No message was lost");
-    }
-    let is_never_random = reasons.all(|reason| reason != DropReason::Loss);
-    is_never_random.then_some("No message was lost at random")
-}
-
 impl Caption {
-    pub fn of(run: &Run, link: Option<&str>) -> Caption {
-        Caption::of_story(run, &Story::of(run), link)
-    }
-
-    /// A caption without a title.
-    pub fn plain(text: &str) -> Caption {
-        Caption {
-            settings: text.into(),
-            ..Caption::default()
-        }
-    }
-
-    pub(crate) fn of_story(run: &Run, story: &Story, link: Option<&str>) -> Caption {
-        let scenario = run.scenario();
-        let mut title = story.title.clone();
-        let mut sentences = Vec::new();
-        if title == scenario.lab.spec().title {
-            title.clone_from(&story.variant);
-        } else {
-            sentences.push(story.variant.clone());
-        }
-        sentences.extend(story.conditions.iter().cloned());
-        sentences.extend(missing_loss(run).map(String::from));
-        sentences.push(format!("Seed {}", scenario.seed));
-        for sentence in &mut sentences {
-            if !sentence.ends_with(['.', '?', '!']) {
-                sentence.push('.');
-            }
-        }
-        Caption {
-            title,
-            settings: sentences.join(" "),
-            link: link.map(String::from),
-        }
-    }
-
     /// Adds the title and the settings below a scene. They share a line if they fit.
     pub(crate) fn add_to(&self, scene: &mut Scene, omitted: OmittedTexts) {
         let title = if omitted.title { "" } else { &self.title };

@@ -1,22 +1,17 @@
 //! A run's diagram with its caption, as one picture or as pages.
 
-use crate::index::DiagramIndex;
 use crate::layout::axis::{lay_out_along_axis, visible_records};
-use crate::layout::caption::{Caption, FigureText, add_paragraph, add_steps};
+use crate::layout::caption::{add_paragraph, add_steps};
 use crate::layout::defects::{Defects, footprint_of};
 use crate::layout::legend::add_footer_of_view;
 use crate::layout::preset::FigurePreset;
 use crate::layout::rows::{StepLettering, VerticalLayout};
 use crate::layout::view::DiagramView;
 use crate::scene::{Rect, Scene, SceneItem};
-use crate::select::highlights::Highlights;
-use crate::select::words::Words;
-use lightcone_engine::Run;
-use lightcone_engine::story::{Story, builder_for_clocks};
-use lightcone_trace::frame::Frame;
-use lightcone_trace::{RecordId, RecordKind};
+use crate::select::caption::{Caption, FigureText};
+use crate::select::source::Source;
+use lightcone_trace::RecordId;
 use std::ops::Range;
-use std::sync::Arc;
 
 /// The share of a slide that the diagram keeps, however long the caption is.
 const SLIDE_DIAGRAM_FRACTION: f32 = 0.5;
@@ -50,30 +45,18 @@ pub struct RunFigure {
 }
 
 impl RunFigure {
-    /// With a caption, the figure also has the steps' sentences and the run's outcome.
-    pub fn new(
-        run: &Run,
-        index: &DiagramIndex,
-        view: &DiagramView,
-        frame: &Frame,
-        caption: Option<&Caption>,
-    ) -> RunFigure {
+    pub(crate) fn of(source: Source, view: &DiagramView, caption: Option<&Caption>) -> RunFigure {
         let mut view = view.clone();
         view.selection.excerpt.numbered |= caption.is_some();
-        let story = match &view.selection.hindsight {
-            Some(known) if !known.story.steps.is_empty() => Arc::clone(&known.story),
-            _ if caption.is_some() => {
-                Arc::new(builder_for_clocks(run, view.selection.labels).build(run))
-            }
-            _ => Arc::default(),
-        };
+        let records = visible_records(source, &view);
         let mut heading = Scene {
             width: view.width,
             ..Scene::default()
         };
         let mut text = FigureText::default();
         if let Some(caption) = caption {
-            text = figure_text(run, index, &view, &story, caption);
+            let part = view.part.as_ref();
+            text = source.figure_text(&view.selection, caption, part, &view.remarks, records.end);
             let worded = Caption {
                 title: text.title.clone(),
                 settings: text.settings.clone(),
@@ -92,11 +75,11 @@ impl RunFigure {
             names: None,
             row_ends: Vec::new(),
             heights_by_step: Vec::new(),
-            told: drawable_records(run, index, &view),
+            told: source.drawable_records(&view.selection, &view.pointer, &records),
         };
 
         if let Some(paper) = view.step_rows() {
-            let drawing = view.drawing(run, index, usize::MAX);
+            let drawing = view.drawing(source, usize::MAX);
             let layout = VerticalLayout::new(drawing, &view, paper, caption.is_some());
             let body = layout.draw(StepLettering::Drawn);
             if layout.has_sentences() {
@@ -109,20 +92,20 @@ impl RunFigure {
                 .row_ends
                 .extend(body.row_edges[1..].iter().map(|y| y + heading.height));
             figure.add_heading(heading);
-            figure.add_text_below_rows(run, &view, &below);
+            figure.add_text_below_rows(source, &view, &below);
             if is_slide(&view) {
                 figure.scene.height = figure.scene.height.max(view.width * 9.0 / 16.0);
             }
         } else {
-            figure.lay_out_along_axis(run, index, view.clone(), frame, heading, &below);
+            figure.lay_out_along_axis(source, view.clone(), heading, &below);
         }
         figure
     }
 
-    fn add_text_below_rows(&mut self, run: &Run, view: &DiagramView, below: &TextBelow) {
+    fn add_text_below_rows(&mut self, source: Source, view: &DiagramView, below: &TextBelow) {
         let rows_end = self.scene.height;
         let edges = below.add_to(&mut self.scene, 1);
-        add_footer_of_view(&mut self.scene, run, view);
+        add_footer_of_view(&mut self.scene, source, view);
 
         let text_end = edges.last().copied().unwrap_or(0.0);
         let steps = view.selection.excerpt.events.iter();
@@ -141,10 +124,8 @@ impl RunFigure {
 
     fn lay_out_along_axis(
         &mut self,
-        run: &Run,
-        index: &DiagramIndex,
+        source: Source,
         mut view: DiagramView,
-        frame: &Frame,
         heading: Scene,
         below: &TextBelow,
     ) {
@@ -162,9 +143,9 @@ impl RunFigure {
                 .height
                 .min(view.height * (1.0 - SLIDE_DIAGRAM_FRACTION));
         }
-        self.scene = lay_out_along_axis(run, index, &view, frame);
+        self.scene = lay_out_along_axis(source, &view);
         if heading.height > 0.0 {
-            add_footer_of_view(&mut self.scene, run, &view);
+            add_footer_of_view(&mut self.scene, source, &view);
         }
         self.add_heading(heading);
         if let Some(clip) = self.scene.clip {
@@ -327,37 +308,6 @@ fn is_slide(view: &DiagramView) -> bool {
     view.millimetres == Some(FigurePreset::Slide.width_mm())
 }
 
-fn figure_text(
-    run: &Run,
-    index: &DiagramIndex,
-    view: &DiagramView,
-    story: &Story,
-    caption: &Caption,
-) -> FigureText {
-    let words = Words::of(run, &view.selection);
-    let caption = view.part.as_ref().map_or(caption, |part| &part.caption);
-    let outcome = match &view.part {
-        Some(part) => Some(&part.outcome),
-        None => closes_story(run, index, view, story).then_some(&story.outcome),
-    };
-    // The view has its steps in the user's words already, but the log needs their originals.
-    if view.selection.phrase_log.is_some() {
-        for event in Highlights::before_replacements(run, index, story, &run.trace().ids()).events {
-            words.sentences(&event.step.says);
-        }
-    }
-    let steps = view.selection.excerpt.events.iter();
-    let closing = outcome.into_iter().chain(&view.remarks);
-    FigureText {
-        title: words.sentences(&caption.title),
-        settings: words.sentences(&caption.settings),
-        steps: steps
-            .filter_map(|event| Some((event.number?, event.step.says.clone())))
-            .collect(),
-        closing: closing.map(|text| words.sentences(text)).collect(),
-    }
-}
-
 /// The sentences under a diagram.
 #[derive(Default)]
 struct TextBelow {
@@ -394,46 +344,4 @@ impl TextBelow {
         }
         edges
     }
-}
-
-/// False if the view ends before the story does, or a built-in scenario's steps already close it.
-fn closes_story(run: &Run, index: &DiagramIndex, view: &DiagramView, story: &Story) -> bool {
-    let scenario = run.scenario();
-    let is_prepared = scenario.own_steps().is_empty()
-        && scenario.remarks().is_empty()
-        && scenario.subtitle().is_none()
-        && scenario.automatic_steps_from_us().is_none()
-        && !scenario.effective_steps().is_empty();
-    let (_, end) = visible_records(run.trace(), index, view);
-    let reaches_end =
-        story.steps.last().is_none_or(|last| last.first < end) || scenario.subtitle().is_some();
-    reaches_end && !is_prepared && index.filter().is_none()
-}
-
-/// The told messages, losses and faults that need a mark or an arrow. A bar stands for those of its
-/// round, and a group's lane for those within the group.
-fn drawable_records(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Vec<RecordId> {
-    let trace = run.trace();
-    let lanes = view.lanes(run, index);
-    let (first, end) = visible_records(trace, index, view);
-    let is_drawable = |&id: &RecordId| {
-        let record = trace.record(id);
-        let has_shape = match (record.kind, record.message_id()) {
-            (RecordKind::Send | RecordKind::Receive | RecordKind::Drop, Some(message)) => {
-                let message = trace.message(message);
-                lanes.of_node(message.from) != lanes.of_node(message.to)
-            }
-            (kind, _) => crate::index::changes_status(kind),
-        };
-        let is_in_bar = view
-            .selection
-            .plan
-            .as_ref()
-            .is_some_and(|plan| plan.bar_of(id).is_some());
-        has_shape && !is_in_bar && !index.excludes(id)
-    };
-    let told = view.selection.told.iter().copied();
-    told.filter(|id| (first..end).contains(id))
-        .filter(is_drawable)
-        .collect()
 }

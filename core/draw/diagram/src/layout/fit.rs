@@ -3,24 +3,21 @@
 
 pub(crate) mod page;
 
-use crate::index::DiagramIndex;
-use crate::index::axis::Axis;
 use crate::layout::axis::{EXPORT_MARKS_MAX, FOOTER_PX, axis_length, lay_out, row_height};
 use crate::layout::caption::OmittedTexts;
-use crate::layout::caption::{Caption, PartText};
 use crate::layout::preset::{FigurePreset, SLIDE_ZOOMS};
 use crate::layout::rows::{Paper, Style};
 use crate::layout::scale::AxisScale;
 use crate::layout::scale::{LabelRoom, Spacing};
 use crate::layout::view::{DiagramView, Mode};
 use crate::scene::geometry::Orientation;
+use crate::select::caption::Caption;
 use crate::select::drawing::Drawing;
 use crate::select::lanes::Lanes;
 use crate::select::pointer::Pointer;
 use crate::select::selection::Selection;
-use crate::select::steps::ResolvedSteps;
-use lightcone_engine::Run;
-use lightcone_engine::story::Story;
+use crate::select::source::Source;
+use crate::select::times::Axis;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use std::collections::BTreeMap;
@@ -110,12 +107,11 @@ impl FigureRequest {
     }
 
     /// The records that the steps or the range ask for.
-    fn records(&self, run: &Run, index: &DiagramIndex, story: &Story) -> Option<Range<RecordId>> {
+    fn records(&self, source: Source, selection: &Selection) -> Option<Range<RecordId>> {
         if let Some(numbers) = self.steps {
-            let steps = ResolvedSteps::with_story(run, story);
-            return steps.records_of(run, story, numbers).ok();
+            return source.records_of_steps(selection, numbers);
         }
-        let bound = |units: f64| index.first_record_after(self.axis, run.trace(), units);
+        let bound = |units: f64| source.times().first_beyond(self.axis, units);
         let (from, to) = self.range?;
         Some(bound(from - 0.5)..bound(to).max(bound(from - 0.5)))
     }
@@ -129,17 +125,6 @@ impl FigureRequest {
             _ => None,
         }
     }
-}
-
-/// Chooses the direction, the size and the spacing of a selection's figure.
-pub fn fit_selection(
-    run: &Run,
-    index: &DiagramIndex,
-    selection: Selection,
-    pointer: Pointer,
-    request: FigureRequest,
-) -> DiagramView {
-    Fitter::new(run, index, selection, pointer, request).fit()
 }
 
 /// A width with a number of rows, and the least label room for which it is good enough.
@@ -164,8 +149,7 @@ fn full_canvas(width: f32, rows: u8, label_room: LabelRoom) -> Canvas {
 
 #[derive(Clone)]
 pub(crate) struct Fitter<'a> {
-    run: &'a Run,
-    index: &'a DiagramIndex,
+    source: Source<'a>,
     /// `None` if the figure has no caption.
     caption: Option<Caption>,
     request: FigureRequest,
@@ -174,22 +158,21 @@ pub(crate) struct Fitter<'a> {
 
 impl<'a> Fitter<'a> {
     pub(crate) fn new(
-        run: &'a Run,
-        index: &'a DiagramIndex,
+        source: Source<'a>,
         mut selection: Selection,
         pointer: Pointer,
         request: FigureRequest,
     ) -> Fitter<'a> {
-        let story = selection.story();
+        let caption = request.has_caption.then(|| source.caption(&selection));
         let mut part = None;
-        if let Some(records) = request.records(run, index, &story) {
-            if request.has_caption && index.filter().is_none() {
-                part = PartText::of(run, &story, &records, selection.labels);
+        if let Some(records) = request.records(source, &selection) {
+            if request.has_caption {
+                part = source.part_text(&selection, &records);
             }
-            selection = selection.within(run, index, records);
+            selection = source.narrow(selection, records);
         }
 
-        let lanes = run.names().len() - selection.lanes.left_out.len();
+        let lanes = source.process_count() - selection.lanes.left_out.len();
         let mut view = DiagramView {
             selection,
             pointer,
@@ -207,12 +190,8 @@ impl<'a> Fitter<'a> {
             view.orientation = Orientation::Down;
         }
 
-        let caption = request
-            .has_caption
-            .then(|| Caption::of_story(run, &story, None));
         Fitter {
-            run,
-            index,
+            source,
             caption,
             request,
             view,
@@ -231,7 +210,7 @@ impl<'a> Fitter<'a> {
     }
 
     /// Chooses between a time axis and rows of steps.
-    fn fit(mut self) -> DiagramView {
+    pub(crate) fn fit(mut self) -> DiagramView {
         let is_paper = self.request.paper_preset().is_some();
         let has_story_axis = self.view.axis == Axis::Story;
         let is_sideways = self.request.orientation == Some(Orientation::Right);
@@ -306,10 +285,8 @@ impl<'a> Fitter<'a> {
             .iter()
             .map(|&canvas| self.clone().fit_story_axis(canvas));
         let best = views.next().expect("the first canvas is among them");
-        let has_all_clocks = |view: &DiagramView| {
-            !self.has_clocks()
-                || lay_out(self.run, self.index, view, &self.run.frame()).clockless == 0
-        };
+        let has_all_clocks =
+            |view: &DiagramView| !self.has_clocks() || lay_out(self.source, view).clockless == 0;
         if has_all_clocks(&best) {
             return best;
         }
@@ -320,11 +297,11 @@ impl<'a> Fitter<'a> {
     }
 
     fn drawing(&self) -> Drawing<'_> {
-        self.view.drawing(self.run, self.index, usize::MAX)
+        self.view.drawing(self.source, usize::MAX)
     }
 
     fn lanes(&self) -> Lanes {
-        self.view.lanes(self.run, self.index)
+        self.view.lanes(self.source)
     }
 
     fn has_clocks(&self) -> bool {
@@ -500,9 +477,7 @@ impl<'a> Fitter<'a> {
         self.set_height();
         let row = axis_length(&lanes, &self.view);
         spacing.set_rows(row, canvas.rows > 1);
-        let frame = self.run.frame();
-        let lay_out =
-            |scale: &AxisScale| lay_out(self.run, self.index, &self.view.with_scale(scale), &frame);
+        let lay_out = |scale: &AxisScale| lay_out(self.source, &self.view.with_scale(scale));
         let scale = spacing.fit_and_repair(row * f32::from(canvas.rows), &lay_out);
         self.view.with_scale(&scale)
     }
@@ -547,17 +522,17 @@ impl<'a> Fitter<'a> {
     /// no preset.
     fn fit_linear_axis(mut self) -> DiagramView {
         let marks = self.drawing().marks;
-        let trace = self.run.trace();
-        let units = |id: RecordId| self.index.units(self.view.axis, trace, id);
+        let times = self.source.times();
+        let units = |id: RecordId| times.units(self.view.axis, id);
         let marked = marks
             .first()
             .zip(marks.last())
             .map(|(first, last)| (units(first.id), units(last.id)));
-        let (from, to) = self.request.range.or(marked).unwrap_or((
-            0.0,
-            self.index
-                .end(self.view.axis, self.run.scenario().until_us as f64),
-        ));
+        let (from, to) = self
+            .request
+            .range
+            .or(marked)
+            .unwrap_or((0.0, times.end_units(self.view.axis)));
         let steps = self
             .view
             .selection
@@ -588,7 +563,6 @@ impl<'a> Fitter<'a> {
 
     /// Tries ever larger pictures, and keeps the first with room for all clocks, or else the best.
     fn grow_until_clocks_fit(&mut self) {
-        let frame = self.run.frame();
         let original = self.view.clone();
         let mut best = (u32::MAX, original.clone());
         for (longer, broader) in GROWTH {
@@ -605,16 +579,11 @@ impl<'a> Fitter<'a> {
                 self.grow_axis((longer - 1.0) * original.width);
                 self.view.height *= broader;
             }
-            let missing = lay_out(
-                self.run,
-                self.index,
-                &DiagramView {
-                    footer: false,
-                    ..self.view.clone()
-                },
-                &frame,
-            )
-            .clockless;
+            let lanes_only = DiagramView {
+                footer: false,
+                ..self.view.clone()
+            };
+            let missing = lay_out(self.source, &lanes_only).clockless;
             if missing < best.0 {
                 best = (missing, self.view.clone());
             }

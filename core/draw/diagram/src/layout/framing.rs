@@ -1,7 +1,5 @@
 //! Spaces the axis for a whole run before it plays, so that nothing moves.
 
-use crate::index::DiagramIndex;
-use crate::index::axis::Axis;
 use crate::layout::axis::{EXPORT_MARKS_MAX, axis_length, lay_out, readable_height};
 use crate::layout::defects::Defects;
 use crate::layout::scale::{AxisScale, LabelRoom, Spacing};
@@ -9,7 +7,8 @@ use crate::layout::view::{Cursor, DiagramView};
 use crate::scene::Scene;
 use crate::scene::geometry::Orientation;
 use crate::select::selection::Background;
-use lightcone_engine::Run;
+use crate::select::source::Source;
+use crate::select::times::Axis;
 use std::rc::Rc;
 
 /// A run that has to scroll gets this much more than the length that its words need, which leaves
@@ -37,18 +36,6 @@ pub struct Framing {
 }
 
 impl Framing {
-    /// Frames a run that has been simulated to its end. It scrolls if it has no room in the view.
-    pub fn of(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Framing {
-        Row::new(run, index, view).into_framing()
-    }
-
-    /// Like [`Framing::of`], if the run is readable at the view's size. Otherwise it needs a
-    /// `Timeline`.
-    pub fn fit(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Option<Framing> {
-        let row = (!view.selection.is_tangled).then(|| Row::new(run, index, view))?;
-        row.is_clear().then(|| row.into_framing())
-    }
-
     pub fn apply(&self, view: &mut DiagramView) {
         view.scale.clone_from(&self.scale);
         view.selection.background = self.background;
@@ -56,45 +43,44 @@ impl Framing {
 }
 
 /// Whether a run has no defect in one row of the view's width.
-pub(crate) fn is_clean_row(run: &Run, index: &DiagramIndex, view: &DiagramView) -> bool {
-    let row = Row::new(run, index, view);
+pub(crate) fn is_clean_row(source: Source, view: &DiagramView) -> bool {
+    let row = Row::new(source, view);
     // An author has made the run for this picture, so it may be tighter if it has no defect.
-    let is_authored = view.selection.excerpt.is_authored(run);
-    if !(row.is_clear() || (is_authored && row.is_tolerable())) {
+    if !(row.is_clear() || (row.is_authored && row.is_tolerable())) {
         return false;
     }
 
     // A short run is not turned for the sake of one word.
     let is_short = row.crowding() <= SHORT_CROWDING_MAX;
     let scale = row.into_scale();
-    let defects = Defects::of(&lay_out_on_laptop(run, index, view, &scale), &[]);
+    let defects = Defects::of(&lay_out_on_laptop(source, view, &scale), &[]);
     let has_clear_arrows = defects.arrows_through_marks + defects.hidden_ends == 0;
     defects.total() == 0 || (is_short && has_clear_arrows)
 }
 
 /// A run in one row, with the room that it needs.
-struct Row<'a> {
-    run: &'a Run,
-    index: &'a DiagramIndex,
+pub(crate) struct Row<'a> {
+    source: Source<'a>,
     view: &'a DiagramView,
     spacing: Spacing,
     axis_px: f32,
+    is_authored: bool,
 }
 
 impl<'a> Row<'a> {
-    fn new(run: &'a Run, index: &'a DiagramIndex, view: &'a DiagramView) -> Row<'a> {
-        let drawing = view.drawing(run, index, EXPORT_MARKS_MAX);
+    pub(crate) fn new(source: Source<'a>, view: &'a DiagramView) -> Row<'a> {
+        let drawing = view.drawing(source, EXPORT_MARKS_MAX);
         let axis_px = axis_length(&drawing.lanes, view);
-        let reaches_end = drawing.records.end == run.trace().len();
-        let end_us = reaches_end.then_some(run.scenario().until_us);
+        let reaches_end = drawing.records.end == source.times().record_count();
+        let end_us = reaches_end.then(|| source.times().end_us());
         let mut spacing = Spacing::new(&drawing, view, end_us);
         spacing.set_rows(axis_px, false);
         Row {
-            run,
-            index,
+            source,
             view,
             spacing,
             axis_px,
+            is_authored: drawing.is_authored(),
         }
     }
 
@@ -106,7 +92,7 @@ impl<'a> Row<'a> {
         self.spacing.length_min(LabelRoom::Readable) / self.axis_px
     }
 
-    fn is_clear(&self) -> bool {
+    pub(crate) fn is_clear(&self) -> bool {
         self.fits(LabelRoom::Tight) && self.crowding() <= SUMMARY_CROWDING_MAX
     }
 
@@ -114,7 +100,7 @@ impl<'a> Row<'a> {
         self.fits(LabelRoom::Bare) && self.crowding() <= AUTHORED_CROWDING_MAX
     }
 
-    fn into_framing(self) -> Framing {
+    pub(crate) fn into_framing(self) -> Framing {
         Framing {
             axis_px: self.axis_px.into(),
             background: Background::Read,
@@ -123,9 +109,7 @@ impl<'a> Row<'a> {
     }
 
     fn into_scale(mut self) -> AxisScale {
-        let Row {
-            run, index, view, ..
-        } = self;
+        let Row { source, view, .. } = self;
         let readable = self.spacing.length_min(LabelRoom::Readable);
         let is_legible = readable <= CROWDING_MAX * self.axis_px.max(600.0);
         let length = if self.fits(LabelRoom::Bare) && is_legible {
@@ -136,7 +120,7 @@ impl<'a> Row<'a> {
         let mut scale = if length > self.axis_px || view.orientation == Orientation::Down {
             self.spacing.fit(length)
         } else {
-            let lay_out = |scale: &AxisScale| lay_out_on_laptop(run, index, view, scale);
+            let lay_out = |scale: &AxisScale| lay_out_on_laptop(source, view, scale);
             self.spacing.fit_and_repair(length, &lay_out)
         };
         // The run may grow while this framing is in use, so let the scale cover later records too.
@@ -146,16 +130,11 @@ impl<'a> Row<'a> {
 }
 
 /// The axis does not depend on the window's height, so it is judged in a low one.
-fn lay_out_on_laptop(
-    run: &Run,
-    index: &DiagramIndex,
-    view: &DiagramView,
-    scale: &AxisScale,
-) -> Scene {
+fn lay_out_on_laptop(source: Source, view: &DiagramView, scale: &AxisScale) -> Scene {
     let view = DiagramView {
-        height: LAPTOP_HEIGHT_PX.max(readable_height(run, index, view)),
+        height: LAPTOP_HEIGHT_PX.max(readable_height(source, view)),
         cursor: Cursor::default(),
         ..view.with_scale(scale)
     };
-    lay_out(run, index, &view, &run.frame())
+    lay_out(source, &view)
 }

@@ -1,6 +1,5 @@
 //! What stands under a diagram: a legend of the symbols that it uses, and a note on what it hides.
 
-use crate::index::DiagramIndex;
 pub use crate::layout::painter::wrap_text;
 use crate::layout::painter::{FAINT_ALPHA, Font, MARK_RADIUS, SMALL_FONT};
 use crate::layout::view::DiagramView;
@@ -8,10 +7,10 @@ pub use crate::scene::footer::{DiagramNote, LegendSymbol};
 use crate::scene::marks::{arrowhead, cross, mark_shapes, rounded_rect};
 use crate::scene::theme::ColourRole;
 use crate::scene::{Rect, Scene, SceneItem, Shape};
+use crate::select::source::Source;
 use crate::select::words::Words;
-use lightcone_engine::Run;
 use lightcone_trace::RecordKind;
-use lightcone_trace::hints::BandKey;
+use lightcone_trace::hints::{BandKey, RunHints};
 
 const ROW_HEIGHT: f32 = 18.0;
 /// The width of an icon that shows a mark, and of one that shows an arrow.
@@ -41,9 +40,8 @@ pub(crate) const EVENT_MEANINGS: [(RecordKind, &str); 14] = [
 ];
 
 impl LegendSymbol {
-    /// Every symbol that a lab's diagram can have on screen, with its meaning.
-    pub fn all(index: &DiagramIndex) -> Vec<(LegendSymbol, &'static str)> {
-        let hints = &index.hints.run;
+    /// Every symbol that has a meaning, with that.
+    pub(crate) fn meanings(hints: &RunHints) -> Vec<(LegendSymbol, &'static str)> {
         let marks = EVENT_MEANINGS.map(|(kind, meaning)| {
             (
                 LegendSymbol::Event(kind),
@@ -139,9 +137,9 @@ pub fn add_footer(scene: &mut Scene) {
 }
 
 /// The same in the user's words, unless the view omits its legend.
-pub(crate) fn add_footer_of_view(scene: &mut Scene, run: &Run, view: &DiagramView) {
+pub(crate) fn add_footer_of_view(scene: &mut Scene, source: Source, view: &DiagramView) {
     if !view.omitted.legend {
-        add_footer_in_words(scene, &Words::of(run, &view.selection));
+        add_footer_in_words(scene, &source.words(&view.selection));
     }
 }
 

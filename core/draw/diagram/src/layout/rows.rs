@@ -21,11 +21,9 @@ use crate::scene::Scene;
 use crate::select::drawing::{Drawing, Mark};
 use columns::Columns;
 use graph::{Graph, NodeKey};
-use lightcone_engine::story::Story;
 use lightcone_trace::hints::Hue;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
-use std::sync::Arc;
 use steps::Row;
 
 /// With more lanes, sentences beside them would leave no room for a word on each.
@@ -100,7 +98,6 @@ pub(crate) struct VerticalLayout<'a> {
     drawing: Drawing<'a>,
     view: &'a DiagramView,
     paper: &'a Paper,
-    story: Arc<Story>,
     columns: Columns,
     rows: Vec<Row>,
     graph: Graph,
@@ -115,7 +112,6 @@ impl<'a> VerticalLayout<'a> {
         paper: &'a Paper,
         has_caption: bool,
     ) -> VerticalLayout<'a> {
-        let story = view.selection.story();
         for clock in drawing.marks.iter_mut().flat_map(|mark| &mut mark.clock) {
             clock.size = clock.size.min(labels::CLOCK_FONT);
         }
@@ -130,13 +126,12 @@ impl<'a> VerticalLayout<'a> {
             join_chips(&mut drawing.marks, columns.pitch);
         }
 
-        let rows = steps::divide(&drawing, &story, &columns);
+        let rows = steps::divide(&drawing, &columns);
         let graph = Graph::new(&drawing, &columns, &rows, view);
         VerticalLayout {
             drawing,
             view,
             paper,
-            story,
             columns,
             rows,
             graph,

@@ -11,7 +11,7 @@ pub(crate) use items::{HEADING_GAP, HEADING_INDENT};
 pub(crate) use spacing::{LabelRoom, Spacing};
 pub use timeline::{StepHeading, Timeline};
 
-use lightcone_trace::{RecordId, Trace};
+use lightcone_trace::RecordId;
 use std::ops::Range;
 
 /// A point on the axis whose position is known.
@@ -133,9 +133,9 @@ impl AxisScale {
             .map(|i| self.positions[i].1)
     }
 
-    /// The position of the cursor, which is after `event` at time `us`.
-    pub fn px_of_cursor(&self, trace: &Trace, event: Option<RecordId>, us: u64) -> f64 {
-        let instant = trace.first_at(us);
+    /// The position of the cursor, which is after `event` at time `us`. `instant` is the first record
+    /// at that time.
+    pub(crate) fn px_after(&self, instant: RecordId, event: Option<RecordId>, us: u64) -> f64 {
         let first = self.positions.partition_point(|(id, _)| *id < instant);
         let passed = self.positions[first..]
             .iter()

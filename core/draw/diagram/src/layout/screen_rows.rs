@@ -3,7 +3,6 @@
 //! The rows are laid out once. Playing and
 //! scrolling only cut a window from that scene, and veil what has not happened yet.
 
-use crate::index::DiagramIndex;
 use crate::layout::fit::{FigureRequest, FigureSize, Fitter};
 use crate::layout::rows::{Body, StepLettering, VerticalLayout};
 use crate::layout::scale::AxisScale;
@@ -13,8 +12,9 @@ use crate::scene::theme::ColourRole;
 use crate::scene::{Point, Rect, Scene, SceneItem, Shape, ShapeOwner};
 use crate::select::pointer::Pointer;
 use crate::select::selection::Selection;
+use crate::select::source::Source;
+use crate::select::times::Times;
 use lightcone_base::sort::sort_by_key;
-use lightcone_engine::Run;
 use lightcone_split::split_point;
 use lightcone_trace::MessageId;
 use lightcone_trace::{NodeId, RecordId};
@@ -114,11 +114,8 @@ pub struct Rows {
 }
 
 impl Rows {
-    /// Lays out a run that has been simulated to its end. `None` if it has too many events.
-    #[split_point("rows")]
-    pub fn fit(
-        run: &Run,
-        index: &DiagramIndex,
+    pub(crate) fn of(
+        source: Source,
         selection: Selection,
         width: f32,
         wants_sentences: bool,
@@ -128,36 +125,25 @@ impl Rows {
             canvas: Some((width, width)),
             ..FigureRequest::story(FigureSize::FixedWidth, None)
         };
-        let view = Fitter::new(run, index, selection, Pointer::default(), request).fit_rows()?;
-        Rows::draw(run, index, view, wants_sentences)
+        let view = Fitter::new(source, selection, Pointer::default(), request).fit_rows()?;
+        Rows::draw(source, view, wants_sentences)
     }
 
-    /// The same rows with what the user points at. Of the evidence, only the messages that are drawn
-    /// anyway are highlighted, so that a click moves nothing.
-    #[split_point("rows", Rows)]
-    pub fn with_pointer(
-        &self,
-        run: &Run,
-        index: &DiagramIndex,
-        mut pointer: Pointer,
-    ) -> Option<Rows> {
+    /// Of the evidence, only the messages that are drawn anyway are highlighted, so that a click moves
+    /// nothing.
+    pub(crate) fn pointed_at(&self, source: Source, mut pointer: Pointer) -> Option<Rows> {
         let is_drawn = |&id: &MessageId| self.scene.arrows.iter().any(|arrow| arrow.message == id);
         pointer.evidence.retain(is_drawn);
         let view = DiagramView {
             pointer,
             ..self.view.clone()
         };
-        Rows::draw(run, index, view, self.has_sentences)
+        Rows::draw(source, view, self.has_sentences)
     }
 
-    fn draw(
-        run: &Run,
-        index: &DiagramIndex,
-        view: DiagramView,
-        wants_sentences: bool,
-    ) -> Option<Rows> {
+    fn draw(source: Source, view: DiagramView, wants_sentences: bool) -> Option<Rows> {
         let paper = view.step_rows()?;
-        let drawing = view.drawing(run, index, usize::MAX);
+        let drawing = view.drawing(source, usize::MAX);
         let layout = VerticalLayout::new(drawing, &view, paper, wants_sentences);
         let has_sentences = layout.has_sentences();
         let Body {
@@ -166,9 +152,9 @@ impl Rows {
             lanes,
             ..
         } = layout.draw(StepLettering::Omitted);
-        let spots = spots_of(run, &scene);
+        let spots = spots_of(source.times(), &scene);
         Some(Rows {
-            scale: scale_of(&spots, run.now_us()),
+            scale: scale_of(&spots, source.times().now_us()),
             spots,
             view,
             has_sentences,
@@ -323,13 +309,13 @@ fn scale_of(spots: &[Spot], end_us: u64) -> AxisScale {
 }
 
 /// The marks, the folds and the ends of the arrows.
-fn spots_of(run: &Run, scene: &Scene) -> Vec<Spot> {
+fn spots_of(times: Times, scene: &Scene) -> Vec<Spot> {
     let marks = scene.events.iter().map(|event| (event.id, event.at.1));
     let arrows = scene.arrows.iter();
     let ends = arrows.filter_map(|arrow| Some((arrow.end?, arrow.to.1)));
     let mut spots = Vec::from_iter(marks.chain(ends).map(|(id, y)| Spot {
         id,
-        at_us: run.trace().record(id).at_us,
+        at_us: times.us(id),
         lowest_so_far: y,
         highest_from_here: y,
     }));

@@ -1,6 +1,5 @@
 //! How both layouts of a run show its drawing: strokes, rings, the legend and the note.
 
-use crate::index::message_kinds::kind_of_message;
 use crate::layout::legend::LegendSymbol;
 use crate::layout::painter::{
     ArrowEnd, ArrowLine, CONCURRENT_ALPHA, DUPLICATE_DASH, Emphasis, LINK_DASH,
@@ -12,7 +11,7 @@ use crate::select::drawing::{Drawing, Mark, Omission};
 use lightcone_base::format::pluralize;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::hints::{BandHint, MessageHint, Stroke};
-use lightcone_trace::{NONE, RecordId, RecordKind};
+use lightcone_trace::{RecordId, RecordKind};
 use std::collections::BTreeSet;
 
 /// What a layout has drawn, as far as the legend explains it.
@@ -36,7 +35,7 @@ impl Drawing<'_> {
         // A message that makes the cut inconsistent, or that is delayed, stands out.
         let ArrowHitbox { message, copy, .. } = hitbox;
         let is_backwards = !hitbox.link && self.pointer.crosses_cut_backwards(message);
-        let is_delayed = !hitbox.link && self.index.delayed().contains(&(message, copy));
+        let is_delayed = !hitbox.link && self.is_delayed(message, copy);
         let is_heavy = is_backwards || is_delayed;
         let stroke = if is_heavy {
             Stroke::Strong
@@ -68,7 +67,7 @@ impl Drawing<'_> {
             is_heavy,
             wordings: Vec::new(),
             bare_label: None,
-            kind: kind_of_message(self.run, Some(message), hitbox.link || message == NONE),
+            kind: self.kind_of_arrow(message, hitbox.link),
         }
     }
 
@@ -99,14 +98,14 @@ impl Drawing<'_> {
             let mut words = drawn.bands.iter().filter_map(|band| band.wordings.last());
             words.any(|word| word == letter)
         };
-        let mut legend = LegendSymbol::all(self.index);
+        let mut legend = LegendSymbol::meanings(self.symbol_meanings());
         legend.retain(|&(symbol, _)| match symbol {
             LegendSymbol::Band(key) => has_band(key.letter),
             LegendSymbol::Event(RecordKind::Drop) => {
                 drawn.lines.iter().any(|line| line.end == ArrowEnd::Lost)
             }
             LegendSymbol::Event(kind) => drawn.kinds.contains(&kind),
-            LegendSymbol::Routine => has_stroke(Stroke::Faint) && self.index.hints.is_from_lab(),
+            LegendSymbol::Routine => has_stroke(Stroke::Faint) && self.explains_faint_arrows(),
             LegendSymbol::Notification => has_stroke(Stroke::Dashed),
             LegendSymbol::Violation => {
                 let mut offending = self.offending_records().into_iter();
@@ -121,8 +120,8 @@ impl Drawing<'_> {
         let mut remarks = Vec::new();
         let offending = self.offending_records();
         let has_thin_ring = |mark: &Mark| {
-            let represents = |id| id == mark.id || mark.shared.contains(&id);
-            self.emphasis(&offending, &represents).is_involved
+            self.emphasis(&offending, &|id| mark.stands_for(id))
+                .is_involved
         };
         if !self.is_dense && self.marks.iter().any(has_thin_ring) {
             remarks.push("Thin ring: involved in the violation.".into());

@@ -1,19 +1,19 @@
 //! A selection in a given space, with what only the screen adds.
 
-use crate::index::DiagramIndex;
-use crate::index::axis::Axis;
 use crate::layout::axis::{VERTICAL_LANE_SPACING, VERTICAL_RULER_WIDTH, height_for};
-use crate::layout::caption::{OmittedTexts, PartText};
+use crate::layout::caption::OmittedTexts;
 use crate::layout::painter::clock::size_clocks;
 use crate::layout::rows::Paper;
 use crate::layout::scale::{AxisScale, StepHeading};
 use crate::scene::LabelHitbox;
 use crate::scene::geometry::Orientation;
+use crate::select::caption::PartText;
 use crate::select::drawing::Drawing;
 use crate::select::lanes::Lanes;
 use crate::select::pointer::Pointer;
 use crate::select::selection::Selection;
-use lightcone_engine::Run;
+use crate::select::source::Source;
+use crate::select::times::Axis;
 use lightcone_trace::RecordId;
 use std::ops::Range;
 use std::rc::Rc;
@@ -139,19 +139,11 @@ impl DiagramView {
     /// What the view draws of some records.
     pub(crate) fn drawing_of<'a>(
         &'a self,
-        run: &'a Run,
-        index: &'a DiagramIndex,
+        source: Source<'a>,
         records: Range<RecordId>,
         marks_max: usize,
     ) -> Drawing<'a> {
-        let mut drawing = Drawing::select(
-            run,
-            index,
-            &self.selection,
-            &self.pointer,
-            records,
-            marks_max,
-        );
+        let mut drawing = source.drawing(&self.selection, &self.pointer, records, marks_max);
         let is_large = self.step_rows().is_none()
             && self.width >= LARGE_VIEW_PX.0
             && (self.footer || self.height >= LARGE_VIEW_PX.1);
@@ -160,22 +152,12 @@ impl DiagramView {
     }
 
     /// All that the view draws.
-    pub(crate) fn drawing<'a>(
-        &'a self,
-        run: &'a Run,
-        index: &'a DiagramIndex,
-        marks_max: usize,
-    ) -> Drawing<'a> {
-        self.drawing_of(
-            run,
-            index,
-            self.selection.records_in(run.trace()),
-            marks_max,
-        )
+    pub(crate) fn drawing<'a>(&'a self, source: Source<'a>, marks_max: usize) -> Drawing<'a> {
+        self.drawing_of(source, source.records(&self.selection), marks_max)
     }
 
-    pub(crate) fn lanes(&self, run: &Run, index: &DiagramIndex) -> Lanes {
-        Lanes::of(run, index, &self.selection, &self.pointer)
+    pub(crate) fn lanes(&self, source: Source) -> Lanes {
+        source.lanes(&self.selection, &self.pointer)
     }
 
     /// Whether a lab may head its requests with columns. Otherwise the steps take that room.

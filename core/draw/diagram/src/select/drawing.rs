@@ -9,15 +9,21 @@
 mod arrows;
 mod clocks;
 mod columns;
+mod flights;
 mod folds;
 mod marking;
 mod notes;
 mod omissions;
 mod partitions;
+mod records;
+mod steps;
+mod violations;
 mod visibility;
 
+pub(crate) use crate::index::BandStart;
 pub(crate) use clocks::Clock;
 pub use clocks::mark_changes;
+pub(crate) use flights::{Flight, Moment};
 pub(crate) use notes::explain_vectors;
 pub(crate) use omissions::Omission;
 pub(crate) use partitions::Side;
@@ -68,6 +74,22 @@ pub(crate) struct Mark {
     pub(crate) bar: Option<MarkBar>,
 }
 
+impl Mark {
+    /// Its own record, and those that share it.
+    pub(crate) fn records(&self) -> impl Iterator<Item = RecordId> {
+        self.shared.iter().copied().chain([self.id])
+    }
+
+    pub(crate) fn stands_for(&self, id: RecordId) -> bool {
+        self.id == id || self.shared.contains(&id)
+    }
+
+    /// Whether it is a crash or a pause, or the end of one.
+    pub(crate) fn is_fault(&self) -> bool {
+        changes_status(self.kind)
+    }
+}
+
 /// A bar across several lanes, which stands for a whole round of messages.
 #[derive(Clone, Debug)]
 pub(crate) struct MarkBar {
@@ -78,6 +100,8 @@ pub(crate) struct MarkBar {
     pub(crate) hue: Hue,
     /// What the round is, longest wording first.
     pub(crate) wordings: Vec<String>,
+    /// The kind of the message after which it is named, if it is.
+    pub(crate) kind: &'static str,
 }
 
 /// A message, a copy of one, or a link-layer frame that has ended.
@@ -104,12 +128,12 @@ pub(crate) struct UnreceivedMessage<'a> {
 
 /// What a selection draws of a range of records.
 pub(crate) struct Drawing<'a> {
-    pub(crate) run: &'a Run,
-    pub(crate) trace: &'a Trace,
-    pub(crate) index: &'a DiagramIndex,
+    pub(super) run: &'a Run,
+    pub(super) trace: &'a Trace,
+    pub(super) index: &'a DiagramIndex,
     pub(crate) selection: &'a Selection,
     pub(crate) pointer: &'a Pointer,
-    pub(crate) plan: Option<&'a OverviewPlan>,
+    pub(super) plan: Option<&'a OverviewPlan>,
     /// The only records that may be drawn besides the `additions`, sorted. `None` stands for all.
     candidates: Option<&'a [RecordId]>,
     pub(crate) words: Words,
@@ -222,18 +246,14 @@ impl<'a> Drawing<'a> {
         let mut step = self.marks[first..]
             .iter()
             .take_while(|mark| mark.step.start <= id);
-        Some(first + step.position(|mark| mark.id == id || mark.shared.contains(&id))?)
+        Some(first + step.position(|mark| mark.stands_for(id))?)
     }
 
     /// The messages of the drawn sends that have no end yet.
     pub(crate) fn unreceived_messages(&self) -> Vec<UnreceivedMessage<'a>> {
         let drawn = set_of(self.arrows.iter().map(|drawn| drawn.arrow.message));
-        let marked = self
-            .marks
-            .iter()
-            .flat_map(|mark| mark.shared.iter().chain([&mark.id]));
         let mut unreceived = Vec::new();
-        for &send in marked {
+        for send in self.marks.iter().flat_map(Mark::records) {
             for id in self.trace.record(send).sent_messages() {
                 let message = self.trace.message(id);
                 if !drawn.contains(&id)
@@ -472,6 +492,7 @@ impl Drawing<'_> {
             lanes,
             initiator: track(&bar.members[0]),
             hue: bar.hue,
+            kind: bar.kind,
         })
     }
 
@@ -663,7 +684,7 @@ impl Drawing<'_> {
         if self.index.is_routine(id) || self.index.hints.bookkeeping(id).is_some() {
             return false;
         }
-        let starts = self.lanes.all[lane].bands(self.index, step);
+        let starts = self.bands_among(lane, step);
         starts
             .last()
             .is_some_and(|start| start.record >= step.start && start.band.is_some())
@@ -702,7 +723,7 @@ impl Drawing<'_> {
     fn is_further_reply(&self, first_mark: usize, id: RecordId) -> bool {
         let is_reply = |id: RecordId| self.trace.record(id).kind == RecordKind::Reply;
         let mut marks = self.marks[first_mark..].iter();
-        is_reply(id) && marks.any(|mark| mark.shared.iter().copied().chain([mark.id]).any(is_reply))
+        is_reply(id) && marks.any(|mark| mark.records().any(is_reply))
     }
 
     fn short_label(&self, id: RecordId) -> String {

@@ -64,7 +64,7 @@ pub(crate) struct Lane {
 
 impl Lane {
     /// The bands that reach into some records.
-    pub(crate) fn bands<'a>(
+    pub(super) fn bands<'a>(
         &'a self,
         index: &'a DiagramIndex,
         records: &Range<RecordId>,
@@ -84,7 +84,7 @@ pub(crate) struct Lanes {
 }
 
 impl Lanes {
-    pub(crate) fn of(
+    pub(super) fn of(
         run: &Run,
         index: &DiagramIndex,
         selection: &Selection,
@@ -186,6 +186,11 @@ impl Lanes {
         if self.all.len() == first {
             self.all.push(lane);
         }
+    }
+
+    /// The number of processes, also of those without a lane.
+    pub(crate) fn process_count(&self) -> usize {
+        self.by_node.len()
     }
 
     /// The number of lanes, if a lane with tracks counts once.

@@ -48,7 +48,7 @@ impl Pointer {
     };
 
     /// One causal path between the two selected events. Empty if there is none.
-    pub(crate) fn causal_path(&self, trace: &Trace) -> Vec<RecordId> {
+    pub(super) fn causal_path(&self, trace: &Trace) -> Vec<RecordId> {
         match self.chosen {
             [Some(a), Some(b)] if a.max(b) < trace.len() => path(trace, a.min(b), a.max(b)),
             _ => Vec::new(),

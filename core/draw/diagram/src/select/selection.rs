@@ -29,7 +29,7 @@ const UNCROWDED_LANES_MAX: usize = 5;
 /// while the run plays.
 #[derive(Clone, Debug)]
 pub struct Hindsight {
-    pub(crate) story: Arc<Story>,
+    pub(super) story: Arc<Story>,
     pub(crate) values: Arc<Values>,
     /// The folded messages, each with its kind.
     pub(crate) folds: BTreeMap<MessageId, &'static str>,
@@ -247,7 +247,7 @@ impl Selection {
         self.records.start.min(trace.len())..self.records.end.min(trace.len())
     }
 
-    pub(crate) fn story(&self) -> Arc<Story> {
+    pub(super) fn story(&self) -> Arc<Story> {
         let story = self.hindsight.as_ref().map(|known| &known.story);
         story.cloned().unwrap_or_default()
     }

@@ -21,7 +21,7 @@ impl SequenceDiagram {
         index: &DiagramIndex,
         view: &DiagramView,
     ) -> SequenceDiagram {
-        let (first, end) = lightcone_diagram::visible_records(run.trace(), index, view);
+        let (first, end) = lightcone_diagram::visible_records(run, index, view);
         let Transcript {
             lanes,
             arrows,

@@ -57,7 +57,7 @@ impl ReportFigures {
         let index = &DiagramIndex::of(run);
         let builder = FigureBuilder::new(run, index, choices, questions);
         let mut view = builder.fit(axis, range.clone());
-        let (first, end) = visible_records(run.trace(), index, &view);
+        let (first, end) = visible_records(run, index, &view);
         let limit = builder.limit(first..end);
         let range = limit.map(|limit| first..limit).or(range);
         if limit.is_some() {

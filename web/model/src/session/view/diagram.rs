@@ -30,7 +30,7 @@ impl Session {
     pub fn visible_records(&self) -> Range<RecordId> {
         if let Some(rows) = self.rows() {
             let (first, end) =
-                diagram::visible_records(self.run().trace(), self.index(), rows.view());
+                diagram::visible_records(self.run(), self.index(), rows.view());
             let known = self.run().trace().len();
             return first.min(known)..end.min(known);
         }
@@ -72,7 +72,7 @@ impl Session {
         self.add_explanation(&mut view.pointer);
 
         if let Some(search) = &self.view.search {
-            let (first, end) = diagram::visible_records(self.run().trace(), self.index(), &view);
+            let (first, end) = diagram::visible_records(self.run(), self.index(), &view);
             view.pointer.hits = search.results().hits_between(first, end).to_vec();
         }
         view
@@ -204,7 +204,7 @@ impl View {
 fn add_steps(s: &Session, view: &mut DiagramView) {
     let mut records = 0..s.run().trace().len();
     if view.is_timeline() {
-        let (first, end) = diagram::visible_records(s.run().trace(), s.index(), view);
+        let (first, end) = diagram::visible_records(s.run(), s.index(), view);
         records = first..end;
         s.add_steps_to_timeline(view, records.clone());
     } else {

@@ -2,13 +2,11 @@
 //! a crowded view.
 
 use super::RunRow;
-use crate::index::has_mark;
 use crate::layout::painter::{BandSpan, Font, MarkSpot, SMALL_FONT};
 use crate::scene::theme::ColourRole;
 use crate::scene::{Rect, Shape};
-use crate::select::drawing::Drawing;
+use lightcone_trace::RecordId;
 use lightcone_trace::hints::{BandHint, BandShape, Hue};
-use lightcone_trace::{RecordId, RecordKind};
 use std::sync::Arc;
 
 /// The width of a column of the density picture.
@@ -41,12 +39,11 @@ impl RunRow<'_> {
 
     /// Adds a lane's bands to the list.
     fn collect_bands(&mut self, lane: usize) {
-        let Drawing { lanes, records, .. } = &self.drawing;
-        let starts = lanes.all[lane].bands(self.index, records);
+        let starts = self.drawing.bands(lane);
         // What a process starts with reaches to the left edge, even if the axis starts later than
         // the run.
         let x_of = |id: RecordId| {
-            if self.trace.record(id).at_us == 0 && self.projection.scale.is_some() {
+            if self.times.us(id) == 0 && self.projection.scale.is_some() {
                 self.plot.x
             } else {
                 self.projection.x_of(id)
@@ -115,7 +112,7 @@ impl RunRow<'_> {
 
     /// How far the run has got.
     pub(super) fn x_of_known_end(&self) -> Option<f32> {
-        let last_record = self.projection.x_of(self.trace.len() - 1);
+        let last_record = self.projection.x_of(self.times.record_count() - 1);
         Some(self.x_of_now()?.max(last_record))
     }
 
@@ -168,8 +165,8 @@ impl RunRow<'_> {
         }
 
         let marked = self
-            .index
-            .changes()
+            .drawing
+            .faults()
             .iter()
             .chain(&self.view.pointer.hits)
             .filter(|id| self.drawing.records.contains(id));
@@ -193,18 +190,12 @@ impl RunRow<'_> {
             let column_end = if column + 1 == columns {
                 end
             } else {
-                self.index
-                    .first_record_after(self.view.axis, self.trace, right)
+                self.times
+                    .first_beyond(self.view.axis, right)
                     .clamp(first, end)
             };
-            for id in first..column_end {
-                let record = self.trace.record(id);
-                if has_mark(record.kind)
-                    && record.kind != RecordKind::Link
-                    && let Some(lane) = self.drawing.lanes.open(record.node)
-                {
-                    counts[lane * columns + column] += 1;
-                }
+            for lane in (first..column_end).filter_map(|id| self.drawing.counted_lane(id)) {
+                counts[lane * columns + column] += 1;
             }
             first = column_end;
         }
@@ -212,12 +203,11 @@ impl RunRow<'_> {
     }
 
     fn draw_lone_mark(&mut self, id: RecordId) {
-        let record = self.trace.record(id);
-        let Some(lane) = self.drawing.lanes.open(record.node) else {
+        let Some(lane) = self.drawing.lanes.open(self.drawing.node_of(id)) else {
             return;
         };
         let at = (self.projection.x_of(id), self.lane_y(lane));
-        let spot = MarkSpot::new(record.kind, lane, at, ColourRole::Text);
+        let spot = MarkSpot::new(self.drawing.kind_of(id), lane, at, ColourRole::Text);
         self.painter
             .draw_event(id, &spot, self.emphasis(&|other| other == id));
     }

@@ -18,7 +18,7 @@ impl RunRow<'_> {
     /// Draws the lab's own cuts, unless the user is drawing one.
     pub(super) fn draw_hinted_cuts(&mut self) {
         let cuts = if self.view.pointer.cut.is_none() {
-            self.index.hints.cuts()
+            self.drawing.cuts()
         } else {
             &[]
         };
@@ -47,7 +47,7 @@ impl RunRow<'_> {
             let id = *cut
                 .first_outside
                 .get(&self.drawing.lanes.all[lane].node)
-                .filter(|id| **id < self.trace.len())?;
+                .filter(|id| **id < self.times.record_count())?;
             Some((self.x_before(id, lane), self.lane_y(lane)))
         };
         let crossings = Vec::from_iter((0..self.drawing.lanes.all.len()).map(crossing));
@@ -139,7 +139,7 @@ impl RunRow<'_> {
     fn cut_x(&self, node: NodeId, units: f64, bound: RecordId) -> f32 {
         let marks = self.drawing.marks.iter().zip(&self.spots);
         let sides = marks
-            .filter(|(mark, _)| self.trace.record(mark.id).node == node)
+            .filter(|(mark, _)| self.drawing.node_of(mark.id) == node)
             .map(|(mark, spot)| (spot.at.0, mark.id < bound));
         // On screen, the line has to stay under the pointer.
         let clearance = if self.view.footer {

@@ -1,12 +1,12 @@
 //! The marks of events, with their rings, clocks and notes.
 
 use super::RunRow;
-use crate::index::axis::Axis;
 use crate::layout::painter::clock::Clock;
 use crate::layout::painter::{Emphasis, FORBIDDEN, Font, MarkSpot, Size};
 use crate::scene::theme::ColourRole;
 use crate::scene::{Point, Rect, ShapeOwner};
 use crate::select::drawing::Mark;
+use crate::select::times::Axis;
 use lightcone_base::format::shorten;
 use lightcone_trace::{RecordId, RecordKind};
 
@@ -75,7 +75,7 @@ impl RunRow<'_> {
                     self.painter.draw_mark(spot);
                 }
             }
-            let emphasis = self.emphasis(&|other| other == id || shared.contains(&other));
+            let emphasis = self.emphasis(&|other| mark.stands_for(other));
             self.painter.draw_rings(spot, emphasis);
             self.painter.owner = None;
 
@@ -93,9 +93,9 @@ impl RunRow<'_> {
     /// A summary has no marks for the starts of processes, but scripts locate them to find the
     /// lanes.
     pub(super) fn locate_boots(&mut self) {
-        let at_start = 0..self.trace.count_until(0).min(self.drawing.records.end);
-        for id in at_start.filter(|&id| self.trace.record(id).kind == RecordKind::Boot) {
-            let lane = self.drawing.lanes.open(self.trace.record(id).node);
+        let at_start = 0..self.times.first_after(0).min(self.drawing.records.end);
+        for id in at_start.filter(|&id| self.drawing.kind_of(id) == RecordKind::Boot) {
+            let lane = self.drawing.lanes.open(self.drawing.node_of(id));
             let x = self.projection.x_of(id);
             if let Some(lane) = lane
                 && self.drawing.mark_of(id).is_none()
@@ -120,7 +120,7 @@ impl RunRow<'_> {
         // Searching for places that cannot exist would only slow down a long run.
         if needed_px > 4.0 * self.plot.w * self.painter.lane_ys.len() as f32 {
             let count = clocked.len();
-            clocked.retain(|&i| self.run.event_name(self.drawing.marks[i].id).is_some());
+            clocked.retain(|&i| self.drawing.is_named(self.drawing.marks[i].id));
             self.painter.scene.clockless += (count - clocked.len()) as u32;
         }
 
@@ -167,7 +167,7 @@ impl RunRow<'_> {
     /// Writes "a" and "b" at the two events that are being compared.
     pub(super) fn draw_selection_letters(&mut self) {
         // They would be mistaken for the names that the user or a caption has given.
-        if self.run.has_event_names() || !self.view.selection.named.is_empty() {
+        if self.drawing.has_names() {
             return;
         }
         for (id, letter) in self.view.pointer.chosen.into_iter().zip(["a", "b"]) {
@@ -201,8 +201,7 @@ impl RunRow<'_> {
                     places.extend(xs.map(|x| (Rect { x, y, w, h }, 0.04 * gap)));
                 }
                 // The name of a violation needs the room above its event.
-                let represents = |id: RecordId| id == mark.id || mark.shared.contains(&id);
-                if self.emphasis(&represents).is_wrong {
+                if self.emphasis(&|id| mark.stands_for(id)).is_wrong {
                     places.retain(|(place, _)| place.bottom() > spot.at.1);
                 }
                 if let Some(place) = self.painter.placer.place_anyhow(&places, FORBIDDEN) {

@@ -1,9 +1,9 @@
 //! Collects what the legend and the note of a diagram say.
 
 use super::RunRow;
-use crate::index::axis::Axis;
 use crate::layout::painter::ArrowLine;
 use crate::layout::styling::DrawnSymbols;
+use crate::select::times::Axis;
 
 use lightcone_trace::RecordKind;
 use std::collections::BTreeSet;
@@ -46,7 +46,7 @@ impl RunRow<'_> {
         }
 
         let mut arrows = self.painter.scene.arrows.iter();
-        if self.run.scenario().setup.ends_holding()
+        if self.times.holds_messages_at_end()
             && self.view.cursor.seen_us.is_none()
             && arrows.any(|arrow| arrow.in_flight)
         {

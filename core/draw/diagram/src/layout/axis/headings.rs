@@ -35,7 +35,7 @@ impl RunRow<'_> {
 
         let current = headings
             .iter()
-            .rfind(|heading| heading.id < self.frame.position);
+            .rfind(|heading| heading.id < self.moment.position);
         let mut written_to = self.plot.x;
         for (i, &(heading, x)) in placed.iter().enumerate() {
             let is_current = self.view.cursor.now_us.is_some() && current == Some(heading);
@@ -72,7 +72,7 @@ impl RunRow<'_> {
         if let Some(text) = wordings.find(|text| left + font.width(text) < end) {
             left = self.write_above_lanes(left, text, font);
         }
-        let time = format_ms(self.trace.record(heading.id).at_us);
+        let time = format_ms(self.times.us(heading.id));
         if left + Font::MUTED.width(&time) + HEADING_GAP < end {
             left = self.write_above_lanes(left, time, Font::MUTED);
         }

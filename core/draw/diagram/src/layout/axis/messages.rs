@@ -1,17 +1,14 @@
 //! The arrows of messages, from the send to the receive or the loss.
 
 use super::RunRow;
-use crate::index::axis::Axis;
-use crate::index::causes::trigger_of;
-use crate::index::message_kinds::LINK_LAYER;
 use crate::layout::painter::{ArrowEnd, ArrowLine, FORBIDDEN, LabelPlacer, WAITING_DASH};
 use crate::scene::geometry::{centre, lerp, point_on_path};
 use crate::scene::theme::ColourRole;
 use crate::scene::{ArrowHitbox, Point, Rect, Shape, ShapeOwner};
-use crate::select::drawing::Transmission;
-use lightcone_trace::frame::InFlightFrame;
-use lightcone_trace::hints::{BandShape, Hue, MessageHint, Stroke};
-use lightcone_trace::{DropReason, NONE, RecordId, RecordKind, drop_reason};
+use crate::select::drawing::{Flight, Transmission};
+use crate::select::times::Axis;
+use lightcone_trace::hints::{Hue, MessageHint, Stroke};
+use lightcone_trace::{DropReason, RecordId};
 
 /// The opacity of an arrow that only passes through the picture, or is beside the point of an
 /// explanation.
@@ -39,10 +36,10 @@ impl RunRow<'_> {
         lines.extend(waiting.filter_map(|drawn| self.waiting_line(drawn)));
 
         // Add the messages whose ends are not known yet.
-        let unfinished =
-            self.frame.in_flight.iter().filter(|flight| {
-                self.is_flight_shown(flight) && known_line(&lines, flight).is_none()
-            });
+        let is_in_tray = self.view.cursor.now_us.is_some() && self.drawing.has_tray();
+        let unfinished = self.moment.flights.iter().filter(|flight| {
+            !is_in_tray && self.drawing.shows_flight(flight) && known_line(&lines, flight).is_none()
+        });
         let growing: Vec<ArrowLine> = unfinished
             .filter_map(|flight| self.growing_line(flight))
             .collect();
@@ -65,8 +62,8 @@ impl RunRow<'_> {
     /// Adds the messages that wait at a paused process, and so are not in transit.
     fn add_waiting_lines(&self, lines: &mut Vec<ArrowLine>) {
         for message in self.drawing.unreceived_messages() {
-            let mut flights = self.frame.in_flight.iter();
-            if flights.any(|flight| flight.message == Some(message.id)) {
+            let mut flights = self.moment.flights.iter();
+            if flights.any(|flight| flight.message == message.id) {
                 continue;
             }
 
@@ -139,23 +136,6 @@ impl RunRow<'_> {
         }
     }
 
-    fn is_flight_shown(&self, flight: &InFlightFrame) -> bool {
-        let is_listed = match flight.message {
-            Some(message) if !flight.link => self.drawing.shows_message(message),
-            _ => !self.view.selection.hidden.contains(&LINK_LAYER),
-        };
-        // The page lists held messages beside the diagram. The user's own are part of the picture
-        // too.
-        let scenario = self.run.scenario();
-        let is_in_tray = scenario.setup.ends_holding()
-            && self.view.cursor.now_us.is_some()
-            && scenario.lab.script_profile().rows.is_none();
-        is_listed
-            && !is_in_tray
-            && flight.origin < self.drawing.records.end
-            && !self.index.excludes(flight.origin)
-    }
-
     /// The end of an arrow at a record: its mark, or the edge of the box that stands for it. Also
     /// returns how far before that point an arrowhead must stop.
     fn end_point(&self, id: RecordId, lane: usize, other_lane: usize) -> (Point, f32) {
@@ -182,9 +162,9 @@ impl RunRow<'_> {
         let arrow = drawn.arrow;
         let [sender, receiver] = drawn.lanes;
         let (from, _) = self.end_point(drawn.start, sender, receiver);
-        let (to, end) = match self.trace.record(arrow.end).kind {
-            RecordKind::Drop => (self.loss_point(drawn, from), ArrowEnd::Lost),
-            _ => {
+        let (to, end) = match self.drawing.loss_of(drawn) {
+            Some(reason) => (self.loss_point(drawn, reason, from), ArrowEnd::Lost),
+            None => {
                 let end = drawn.arrival.unwrap_or(arrow.end);
                 let (to, distance) = self.end_point(end, receiver, sender);
                 (to, ArrowEnd::Head(distance))
@@ -205,7 +185,7 @@ impl RunRow<'_> {
         if !line.wordings.is_empty() {
             line.wordings = self.drawing.wordings_of(drawn);
             line.bare_label = self.drawing.label_without_value(drawn);
-        } else if self.ends_in_foreign_box(drawn) {
+        } else if self.drawing.ends_in_foreign_box(drawn) {
             line.wordings = self.drawing.label_without_box(drawn);
         }
         if end != ArrowEnd::Lost {
@@ -223,24 +203,6 @@ impl RunRow<'_> {
             line.wordings = Vec::new();
         }
         line
-    }
-
-    /// Whether a request reaches a bus during another's transaction, whose box does not describe it.
-    fn ends_in_foreign_box(&self, drawn: &Transmission) -> bool {
-        let end = drawn.arrow.end;
-        let lane = drawn.lanes[1];
-        let starts = self.drawing.lanes.all[lane].bands(self.index, &(end..end + 1));
-        let earlier = starts.first().filter(|start| start.record < end);
-        let band = earlier.and_then(|start| start.band.as_deref());
-        band.is_some_and(|band| band.shape == BandShape::Solid)
-            && !drawn.arrow.link
-            && !self.answers_receiver(drawn)
-    }
-
-    fn answers_receiver(&self, drawn: &Transmission) -> bool {
-        let trigger = trigger_of(self.trace, drawn.arrow.origin);
-        let question = trigger.map(|id| self.trace.message(self.trace.record(id).message));
-        question.is_some_and(|question| question.from == self.trace.record(drawn.arrow.end).node)
     }
 
     /// The wait of a message that has arrived early, along its receiver's lane.
@@ -274,11 +236,10 @@ impl RunRow<'_> {
 
     /// Where a lost message ends: on the lane of a crashed receiver, at the edge of a partition's
     /// box, or just short of the receiver.
-    fn loss_point(&self, drawn: &Transmission, from: Point) -> Point {
+    fn loss_point(&self, drawn: &Transmission, reason: DropReason, from: Point) -> Point {
         let id = drawn.arrow.end;
         let [sender, receiver] = drawn.lanes;
         let x = self.projection.x_of(id).max(from.0 + 7.0);
-        let reason = drop_reason(self.trace.record(id));
         if reason == DropReason::Crashed || sender == receiver {
             return (x, self.lane_y(receiver));
         }
@@ -298,9 +259,9 @@ impl RunRow<'_> {
     }
 
     /// A message in transit whose end is not known yet.
-    fn growing_line(&self, flight: &InFlightFrame) -> Option<ArrowLine> {
-        let sender = self.drawing.lanes.of_node(flight.from)?;
-        let receiver = self.drawing.lanes.of_node(flight.to)?;
+    fn growing_line(&self, flight: &Flight) -> Option<ArrowLine> {
+        let sender = self.drawing.lanes.of_node(flight.nodes[0])?;
+        let receiver = self.drawing.lanes.of_node(flight.nodes[1])?;
         let (from, _) = self.end_point(flight.origin, sender, receiver);
 
         // Along the axis, the arrow reaches the current time. Only a held message can be in transit
@@ -310,9 +271,9 @@ impl RunRow<'_> {
             .cursor
             .now_us
             .or(self.view.cursor.seen_us)
-            .unwrap_or(self.frame.at_us.max(self.run.scenario().until_us))
+            .unwrap_or(self.moment.at_us.max(self.times.end_us()))
             .max(flight.sent_us);
-        let is_held = self.run.scenario().setup.is_holding_at(cursor_us);
+        let is_held = self.times.holds_messages_at(cursor_us);
         let tip_us = if is_held {
             cursor_us
         } else {
@@ -341,13 +302,9 @@ impl RunRow<'_> {
         let to = (x, from.1 + way * fraction);
 
         let frame_hint = MessageHint::new(Hue::Grey).faint();
-        let hint = match flight.message {
-            Some(message) if !flight.link => self.index.hints.message(message),
-            _ => None,
-        };
         let mut line = self.styled_line(
             in_transit(flight, from, to),
-            hint.map_or(&frame_hint, |hint| hint),
+            self.drawing.hint_of(flight).unwrap_or(&frame_hint),
             ArrowEnd::Head(0.0),
         );
         if is_held && !is_still {
@@ -359,7 +316,7 @@ impl RunRow<'_> {
     /// Puts a dot on each arrow whose message is in transit at the cursor.
     pub(super) fn draw_messages_in_transit(&mut self, lines: &[ArrowLine]) {
         let Some(x) = self.x_of_now() else { return };
-        for flight in &self.frame.in_flight {
+        for flight in &self.moment.flights {
             let Some(line) = known_line(lines, flight) else {
                 continue;
             };
@@ -380,11 +337,8 @@ impl RunRow<'_> {
         }
     }
 
-    /// Whether an arrow explains something. Retransmissions do not, since there can be any number
-    /// of them.
     fn is_evidence(&self, arrow: &ArrowHitbox) -> bool {
-        self.view.pointer.evidence.contains(&arrow.message)
-            && self.trace.message(arrow.message).send == arrow.origin
+        self.drawing.is_evidence(arrow.message, arrow.origin)
     }
 
     /// Underlays the arrows behind an explanation, and one causal path between the two selected
@@ -401,7 +355,7 @@ impl RunRow<'_> {
                 );
             }
         }
-        let path = self.view.pointer.causal_path(self.trace);
+        let path = self.drawing.causal_path();
         let points = Vec::from_iter(path.into_iter().filter_map(|id| self.point_of(id)));
         for pair in points.windows(2) {
             self.painter.underlay_path([pair[0], pair[1]]);
@@ -411,7 +365,7 @@ impl RunRow<'_> {
 
 /// The finished arrow of a message that is in transit at the cursor, if the run is known beyond the
 /// cursor.
-fn known_line<'a>(lines: &'a [ArrowLine], flight: &InFlightFrame) -> Option<&'a ArrowLine> {
+fn known_line<'a>(lines: &'a [ArrowLine], flight: &Flight) -> Option<&'a ArrowLine> {
     lines.iter().find(|line| {
         let ArrowHitbox {
             origin,
@@ -420,18 +374,16 @@ fn known_line<'a>(lines: &'a [ArrowLine], flight: &InFlightFrame) -> Option<&'a 
             in_flight,
             ..
         } = line.hitbox;
-        !in_flight
-            && (origin, message, copy)
-                == (flight.origin, flight.message.unwrap_or(NONE), flight.copy)
+        !in_flight && (origin, message, copy) == (flight.origin, flight.message, flight.copy)
     })
 }
 
-fn in_transit(flight: &InFlightFrame, from: Point, to: Point) -> ArrowHitbox {
-    let InFlightFrame {
+fn in_transit(flight: &Flight, from: Point, to: Point) -> ArrowHitbox {
+    let Flight {
         copy, origin, link, ..
     } = *flight;
     ArrowHitbox {
-        message: flight.message.unwrap_or(NONE),
+        message: flight.message,
         copy,
         origin,
         end: None,

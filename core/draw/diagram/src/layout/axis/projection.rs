@@ -1,11 +1,10 @@
 //! Where records, times and axis units lie in one row of a view.
 
-use crate::index::DiagramIndex;
-use crate::index::axis::{Axis, LOGICAL_STEP};
 use crate::layout::scale::AxisScale;
 use crate::layout::scale::Silence;
 use crate::layout::view::DiagramView;
-use lightcone_trace::{RecordId, Trace};
+use crate::select::times::{Axis, IdleGap, LOGICAL_STEP, Times};
+use lightcone_trace::RecordId;
 use std::ops::Range;
 
 /// How far beyond a figure's edge the far end of an arrow lies, if the figure's scale does not
@@ -13,8 +12,7 @@ use std::ops::Range;
 const BEYOND_PX: f64 = 70.0;
 
 pub(super) struct Projection<'a> {
-    trace: &'a Trace,
-    index: &'a DiagramIndex,
+    times: Times<'a>,
     view: &'a DiagramView,
     pub(super) scale: Option<&'a AxisScale>,
     /// The row's ends, in the scale's pixels or else in axis units.
@@ -27,8 +25,7 @@ pub(super) struct Projection<'a> {
 impl<'a> Projection<'a> {
     /// `row` is the row of a view that wraps.
     pub(super) fn new(
-        trace: &'a Trace,
-        index: &'a DiagramIndex,
+        times: Times<'a>,
         view: &'a DiagramView,
         left: f32,
         width: f32,
@@ -44,8 +41,7 @@ impl<'a> Projection<'a> {
         let length = (end - start) / row.map_or(1.0, |_| view.rows.into());
         let from = start + length * f64::from(row.unwrap_or(0));
         Projection {
-            trace,
-            index,
+            times,
             view,
             scale,
             from,
@@ -72,13 +68,12 @@ impl<'a> Projection<'a> {
     /// A record's position. It never decreases as time goes on.
     pub(super) fn x_of(&self, id: RecordId) -> f32 {
         self.to_screen(match self.scale {
-            None => self.index.units(self.view.axis, self.trace, id),
+            None => self.times.units(self.view.axis, id),
             Some(scale) if id < scale.records.start => -BEYOND_PX,
             Some(scale) if id >= scale.records.end => scale.length() + BEYOND_PX,
-            Some(scale) => scale.px_of_record(id).map_or_else(
-                || scale.px_at_time(self.trace.record(id).at_us as f64),
-                f64::from,
-            ),
+            Some(scale) => scale
+                .px_of_record(id)
+                .map_or_else(|| scale.px_at_time(self.times.us(id) as f64), f64::from),
         })
     }
 
@@ -88,7 +83,7 @@ impl<'a> Projection<'a> {
         match self.scale {
             Some(scale) => {
                 // If the record has no room of its own, that is the place of an earlier one.
-                let px = scale.px_of_cursor(self.trace, Some(id), at_us);
+                let px = scale.px_after(self.times.first_at(at_us), Some(id), at_us);
                 self.to_screen(px.max(scale.px_at_time(at_us as f64)))
             }
             None => self.x_of_time(at_us as f64),
@@ -97,7 +92,7 @@ impl<'a> Projection<'a> {
 
     pub(super) fn x_of_time(&self, us: f64) -> f32 {
         self.to_screen(self.scale.map_or_else(
-            || self.index.units_at(self.view.axis, self.trace, us),
+            || self.times.units_at(self.view.axis, us),
             |scale| scale.px_at_time(us),
         ))
     }
@@ -105,11 +100,9 @@ impl<'a> Projection<'a> {
     /// The position of the cursor, which is after `event` at time `us`.
     pub(super) fn x_of_cursor(&self, event: Option<RecordId>, us: u64) -> f32 {
         let Some(scale) = self.scale else {
-            return self.x(self
-                .index
-                .cursor_units(self.view.axis, self.trace, event, us as f64));
+            return self.x(self.times.cursor_units(self.view.axis, event, us as f64));
         };
-        self.to_screen(scale.px_of_cursor(self.trace, event, us))
+        self.to_screen(scale.px_after(self.times.first_at(us), event, us))
     }
 
     /// The times at the row's ends.
@@ -122,7 +115,7 @@ impl<'a> Projection<'a> {
         };
         let time = |at: f64| {
             self.scale.map_or_else(
-                || self.index.us_at(self.view.axis, self.trace, at),
+                || self.times.us_at(self.view.axis, at),
                 |scale| scale.time_at(at),
             )
         };
@@ -132,8 +125,8 @@ impl<'a> Projection<'a> {
     /// The records in the row.
     pub(super) fn records(&self) -> Range<RecordId> {
         let [from_us, to_us] = self.range_us();
-        let first = self.trace.first_at(from_us as u64);
-        let end = self.trace.count_until(to_us.ceil() as u64);
+        let first = self.times.first_at(from_us as u64);
+        let end = self.times.first_after(to_us.ceil() as u64);
         let Some(scale) = self.scale else {
             return first..end.max(first);
         };
@@ -142,8 +135,14 @@ impl<'a> Projection<'a> {
         let reaches_start = self.from <= 0.5;
         let reaches_end = self.to >= scale.length() - 0.5;
         let first = if reaches_start { 0 } else { first };
-        let first = first.max(scale.records.start).min(self.trace.len());
-        let end = if reaches_end { self.trace.len() } else { end };
+        let first = first
+            .max(scale.records.start)
+            .min(self.times.record_count());
+        let end = if reaches_end {
+            self.times.record_count()
+        } else {
+            end
+        };
         let end = end.min(scale.records.end);
         first..end.max(first)
     }
@@ -165,12 +164,12 @@ impl<'a> Projection<'a> {
             }
             None if self.view.axis == Axis::Story => {
                 let closed = self
-                    .index
+                    .times
                     .gaps(self.from, self.to, known_us)
                     .into_iter()
                     .filter(|gap| !gap.open);
-                let margin = 0.2 * self.index.story_unit();
-                let column = |gap: crate::index::IdleGap| {
+                let margin = 0.2 * self.times.delay_us();
+                let column = |gap: IdleGap| {
                     let from_px = self.x(gap.from - 6.0 * margin);
                     let to_px = self.x(gap.to - margin);
                     Silence {

@@ -27,8 +27,7 @@ impl RunRow<'_> {
     pub(super) fn keep_arrows_off_marks(&mut self, lines: &mut [ArrowLine]) {
         // A live run is laid out for each frame, and so only gets what its axis has made room for.
         let is_framed = self.projection.scale.is_some() && !self.view.is_timeline();
-        let is_still =
-            self.view.cursor.now_us.is_none() || self.run.scenario().setup.is_always_holding();
+        let is_still = self.view.cursor.now_us.is_none() || self.times.is_only_order();
         if (is_framed || is_still) && lines.len() <= ROUTED_ARROWS_MAX {
             self.move_chips_off_arrows(lines);
             self.route_around_marks(lines);

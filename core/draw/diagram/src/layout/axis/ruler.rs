@@ -2,16 +2,15 @@
 //! headings of columns.
 
 use super::{RIGHT_MARGIN, RunRow};
-use crate::index::axis::{Axis, LOGICAL_STEP};
 use crate::layout::painter::{Font, SMALL_FONT, TICK_GAP};
 use crate::layout::scale::Silence;
 use crate::scene::marks::rounded_rect;
 use crate::scene::theme::ColourRole;
 use crate::scene::{GapHitbox, Rect};
+use crate::select::times::{Axis, LOGICAL_STEP};
 use lightcone_base::format::{format_amount, format_ms};
 use lightcone_base::json::millis_text;
 use lightcone_base::sort::sort_by_key;
-use lightcone_trace::RecordKind;
 use lightcone_trace::hints::Hue;
 
 /// The usual distance between two ticks, with time to the right and downwards.
@@ -40,7 +39,7 @@ impl RunRow<'_> {
         }
 
         self.painter.ruler_labels = Vec::from_iter(self.draw_cursor_time());
-        let known_us = self.trace.last_us().max(
+        let known_us = self.times.last_us().max(
             self.view
                 .cursor
                 .now_us
@@ -57,7 +56,7 @@ impl RunRow<'_> {
     }
 
     pub(super) fn shows_only_order(&self) -> bool {
-        self.view.axis == Axis::Story && self.run.scenario().setup.is_always_holding()
+        self.view.axis == Axis::Story && self.times.is_only_order()
     }
 
     pub(super) fn has_columns(&self) -> bool {
@@ -105,7 +104,7 @@ impl RunRow<'_> {
         let last = if self.projection.scale.is_some() {
             last
         } else {
-            last.min(known_us as f64 + self.index.story_unit())
+            last.min(known_us as f64 + self.times.delay_us())
         };
 
         // Ticks go into the stretches between the silences.
@@ -178,7 +177,7 @@ impl RunRow<'_> {
             }
 
             // The column's label reacts to clicks for the longest gap in the column.
-            let gaps = self.index.gaps(
+            let gaps = self.times.gaps(
                 self.projection.units(left),
                 self.projection.units(right),
                 known_us,
@@ -202,7 +201,7 @@ impl RunRow<'_> {
     /// Labels the silences that the user has expanded, so that they can be collapsed again.
     fn label_expanded_gaps(&mut self, known_us: u64) {
         let (from, to) = self.visible_units();
-        let gaps = self.index.gaps(from, to, known_us);
+        let gaps = self.times.gaps(from, to, known_us);
         for gap in gaps.into_iter().filter(|gap| gap.open) {
             let text = format!("› {} ‹", format_duration(gap.to_us - gap.from_us));
             let x = self.projection.x(gap.from).max(self.plot.x);
@@ -223,16 +222,8 @@ impl RunRow<'_> {
     /// reply to it.
     pub(super) fn step_in_heading(&self, mark: usize) -> Option<usize> {
         let mark = self.drawing.marks.get(mark)?;
-        if mark.column.is_none() || !self.view.selection.excerpt.numbered {
-            return None;
-        }
-
-        let is_request = |id| id == mark.step.start;
-        self.view.selection.excerpt.events.iter().position(|event| {
-            let record = self.trace.record(event.id);
-            let is_reply = record.kind == RecordKind::Reply && is_request(record.cause);
-            is_request(event.id) || is_reply
-        })
+        let step = self.drawing.step_of_column(mark)?;
+        self.view.selection.excerpt.numbered.then_some(step)
     }
 
     fn draw_column_headings(&mut self) {

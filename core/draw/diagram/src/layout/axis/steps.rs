@@ -10,8 +10,7 @@ use crate::scene::theme::ColourRole;
 use crate::scene::{Point, Rect, SceneItem, Shape, ShapeOwner};
 use crate::select::steps::KeyEvent;
 use lightcone_base::sort::sort_by;
-use lightcone_spec::ClockLabels;
-use lightcone_trace::{Action, RecordId, RecordKind};
+use lightcone_trace::{RecordId, RecordKind};
 use std::ops::Range;
 
 /// That of a line across all lanes.
@@ -59,7 +58,7 @@ impl RunRow<'_> {
                 && self.partition_corner(id).is_none()
                 && self.drawing.records.contains(&id)
                 && self.drawing.mark_of(id).is_none()
-                && self.trace.record(id).kind != RecordKind::Drop
+                && self.drawing.kind_of(id) != RecordKind::Drop
             {
                 let x = self.projection.x_of(id);
                 let top = self.plot.y + 2.0 * NUMBER_RADIUS + 10.0;
@@ -103,11 +102,10 @@ impl RunRow<'_> {
         if self.has_columns() {
             in_columns.extend((0..self.spots.len()).filter_map(|mark| self.step_in_heading(mark)));
         }
-        let has_names = self.steps_name_events();
+        let has_names = self.drawing.steps_name_events();
         let mut numbers = Vec::new();
         for (step, event) in self.view.selection.excerpt.events.iter().enumerate() {
-            let is_violation =
-                self.trace.record(event.id.min(self.trace.len() - 1)).kind == RecordKind::Violation;
+            let is_violation = self.drawing.is_violation(event.id);
             let is_named = has_names && (event.is_automatic() || self.view.footer);
             if in_columns.contains(&step)
                 || self.is_identified_otherwise(event)
@@ -132,38 +130,16 @@ impl RunRow<'_> {
         numbers
     }
 
-    /// Whether the steps' sentences name their events. A number beside an event is then not needed,
-    /// and would look like a Lamport clock. Only a figure puts the name before an author's sentence.
-    ///
-    /// A step without a name, such as a partition or a loss, needs its number. Then all get theirs.
-    fn steps_name_events(&self) -> bool {
-        let is_violation =
-            |id| id < self.trace.len() && self.trace.record(id).kind == RecordKind::Violation;
-        let mut events = self
-            .view
-            .selection
-            .excerpt
-            .events
-            .iter()
-            .filter(|event| event.step.figure && !is_violation(event.id));
-        self.index.hints.run.features_clocks
-            && self.view.selection.folded
-            && (self.view.selection.labels != ClockLabels::None || self.run.has_event_names())
-            && events.all(|event| event.drawn_name(self.run, self.index).is_some())
-    }
-
     /// Whether a step needs neither a number nor a line among the lanes.
     fn is_identified_otherwise(&self, event: &KeyEvent) -> bool {
         if !event.is_automatic() {
             return false;
         }
-        !event.step.figure
-            || self.view.is_timeline() && self.trace.record(event.id).kind != RecordKind::Violation
+        !event.step.figure || self.view.is_timeline() && !self.drawing.is_violation(event.id)
     }
 
     /// The longest label that fits. A narrow figure has no room for the rule's name.
-    fn violation_label(&self, rule: &'static str, verdict: &str) -> String {
-        let name = self.run.scenario().lab.spec().plain_name(rule);
+    fn violation_label(&self, name: &str, verdict: &str) -> String {
         let fits = |text: &String| {
             self.plot.x + self.painter.text_size(text, Font::ERROR).w
                 <= self.painter.placer.bounds.right()
@@ -180,7 +156,7 @@ impl RunRow<'_> {
     }
 
     fn draw_violations(&mut self) {
-        let mut violations = self.run.violations();
+        let mut violations = self.drawing.violations();
         violations.retain(|violation| self.drawing.records.contains(&violation.id));
         let mut labels = Vec::new();
         for (n, violation) in violations.iter().enumerate() {
@@ -198,13 +174,13 @@ impl RunRow<'_> {
             labels.push((
                 x,
                 culprit_y,
-                self.violation_label(violation.rule, "violated"),
+                self.violation_label(&violation.rule, "violated"),
             ));
         }
         if self.is_last_row
-            && let Some(rule) = self.view.selection.excerpt.eventual_violation
+            && let Some(rule) = self.drawing.eventual_violation()
         {
-            let text = self.violation_label(rule, "violated in the end");
+            let text = self.violation_label(&rule, "violated in the end");
             labels.push((self.plot.right(), None, text));
         }
 
@@ -301,7 +277,7 @@ impl RunRow<'_> {
             return self.is_in_row(spot.x).then_some(spot.at);
         }
         let x = self.projection.x_of(id);
-        let kind = self.trace.record(id).kind;
+        let kind = self.drawing.kind_of(id);
         if !self.is_in_row(x) {
             return None;
         }
@@ -315,13 +291,7 @@ impl RunRow<'_> {
             .map(|arrow| arrow.to);
         let top = self.plot.y + 2.0;
         let bottom = self.plot.bottom() - 6.0;
-        // A request that is refused, or has to wait, concerns only its process.
-        let own_lane = match self.run.action_of(id) {
-            Some(Action::Request(request)) => self.drawing.lanes.of_node(request.node),
-            // A message within a group also concerns only one lane.
-            _ if kind.ticks() => self.drawing.lanes.of_node(self.trace.record(id).node),
-            _ => None,
-        };
+        let own_lane = self.drawing.lane_of_step(id);
         let local = self
             .partition_corner(id)
             .or(own_lane.map(|lane| (x, self.lane_y(lane))));
@@ -445,7 +415,7 @@ impl RunRow<'_> {
             .selection
             .excerpt
             .events
-            .partition_point(|event| event.id < self.frame.position);
+            .partition_point(|event| event.id < self.moment.position);
         let ink = if self.view.cursor.now_us.is_some() && step + 1 == reached {
             ColourRole::Accent
         } else {

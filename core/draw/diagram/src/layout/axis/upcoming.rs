@@ -1,33 +1,30 @@
 //! Points out where an event will happen, without showing anything about it.
 
 use super::projection::Projection;
-use crate::index::DiagramIndex;
 use crate::layout::defects::footprint_of;
 use crate::layout::painter::{Font, SMALL_FONT};
 use crate::layout::view::DiagramView;
 use crate::scene::theme::ColourRole;
 use crate::scene::{Rect, Scene, SceneItem, Shape};
-use lightcone_engine::Run;
-use lightcone_trace::{Record, RecordId};
+use crate::select::times::Times;
+use lightcone_trace::{NodeId, RecordId};
 
 const RADIUS: f32 = 8.5;
 
-/// Adds a circled question mark to the scene of a view, at a record that the run has not simulated
-/// yet.
-pub fn ring_upcoming_event(
+/// The record `id` will happen on a process at a time.
+pub(crate) fn ring_upcoming_event(
     scene: &mut Scene,
-    run: &Run,
-    index: &DiagramIndex,
+    times: Times,
     view: &DiagramView,
     id: RecordId,
-    record: &Record,
+    node: NodeId,
+    at_us: u64,
 ) {
-    let Some(&across) = scene.lanes.get(usize::from(record.node)) else {
+    let Some(&across) = scene.lanes.get(usize::from(node)) else {
         return;
     };
     let (start, length) = scene.plot_span();
-    let along = Projection::new(run.trace(), index, view, start, length, None)
-        .x_of_upcoming(id, record.at_us);
+    let along = Projection::new(times, view, start, length, None).x_of_upcoming(id, at_us);
     let at = scene.along((along, across));
     // The words of bands and arrows were placed before the ring was known. Remove any that it
     // overlaps.

@@ -165,8 +165,7 @@ impl Fitter<'_> {
     }
 
     fn figure(&self, view: &DiagramView) -> RunFigure {
-        let Fitter { run, index, .. } = self;
-        RunFigure::new(run, index, view, &run.frame(), self.caption.as_ref())
+        RunFigure::of(self.source, view, self.caption.as_ref())
     }
 
     fn judge(&self, view: DiagramView) -> Candidate {
@@ -226,13 +225,11 @@ impl Fitter<'_> {
             has_rows_of_steps: true,
             ..self.paper()
         });
-        let Fitter { run, index, .. } = self;
-        let records = base.selection.records_in(run.trace());
+        let times = self.source.times();
+        let records = self.source.records(&base.selection);
         if let Some(last) = records.clone().next_back() {
-            base.from = index.units(base.axis, run.trace(), records.start);
-            base.to = index
-                .units(base.axis, run.trace(), last)
-                .max(base.from + 1.0);
+            base.from = times.units(base.axis, records.start);
+            base.to = times.units(base.axis, last).max(base.from + 1.0);
         }
         base
     }
@@ -263,9 +260,8 @@ impl Fitter<'_> {
         view: &DiagramView,
         work: impl FnOnce(&VerticalLayout) -> T,
     ) -> Option<T> {
-        let Fitter { run, index, .. } = self;
         let paper = view.paper()?;
-        let drawing = view.drawing(run, index, ROWS_MARKS_MAX);
+        let drawing = view.drawing(self.source, ROWS_MARKS_MAX);
         let has_caption = self.caption.is_some();
         (!drawing.is_dense).then(|| work(&VerticalLayout::new(drawing, view, paper, has_caption)))
     }

@@ -17,7 +17,7 @@ const LARGEST_ENTRIES_MAX: usize = 3;
 
 /// Gives a drawing's clocks their font size, in a diagram that `is_large` or not.
 pub(crate) fn size_clocks(drawing: &mut Drawing, is_large: bool) {
-    let entries = drawing.run.names().len();
+    let entries = drawing.lanes.process_count();
     let is_largest = is_large && entries <= LARGEST_ENTRIES_MAX;
     let size = if drawing.features_clocks() && entries <= LARGE_ENTRIES_MAX {
         LARGE_SIZES[usize::from(is_largest)]

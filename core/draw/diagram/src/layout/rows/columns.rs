@@ -79,7 +79,7 @@ impl Columns {
         let shows_times = has_steps
             && !(style.is_dense && has_sentences)
             && view.width >= TEXT_COLUMN_WIDTH_MIN
-            && !drawing.run.scenario().setup.is_always_holding();
+            && !drawing.times().is_only_order();
         let has_sentences = has_sentences && has_steps;
         let lanes_right = if has_sentences {
             let for_clocks = if has_clocks(drawing) {
@@ -87,7 +87,7 @@ impl Columns {
             } else {
                 0.0
             };
-            let share = if view.selection.excerpt.is_authored(drawing.run) {
+            let share = if drawing.is_authored() {
                 AUTHORED_LANE_SHARE
             } else {
                 LANE_SHARES[drawing.lanes.count().clamp(4, 6) - 4]
@@ -263,7 +263,7 @@ fn rows_needed(texts: &[Title<'_>], font: Font) -> usize {
 fn margin(drawing: &Drawing, lane: usize, margin_max: f32) -> f32 {
     let outer = &drawing.lanes.all[lane];
     let mut wanted = MARGIN_MIN;
-    for start in outer.bands(drawing.index, &drawing.records) {
+    for start in drawing.bands(lane) {
         if let Some(tag) = start.band.as_ref().and_then(|band| band.wordings.first()) {
             wanted = wanted.max(room_for_tag(&drawing.words.apply(tag)));
         }

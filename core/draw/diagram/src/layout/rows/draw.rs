@@ -16,8 +16,8 @@ use crate::scene::marks::rounded_rect;
 use crate::scene::theme::ColourRole;
 use crate::scene::{LabelHitbox, NameHitbox, Point, Rect, Shape, ShapeOwner};
 use crate::select::drawing::MarkBar;
+use lightcone_trace::RecordId;
 use lightcone_trace::hints::{BandShape, Hue, Stroke};
-use lightcone_trace::{RecordId, RecordKind};
 use std::collections::BTreeMap;
 use std::collections::BTreeSet;
 
@@ -105,15 +105,9 @@ impl VerticalLayout<'_> {
         headings
     }
 
-    /// Whether a row's step is about a violation. An author may leave out those that follow from
-    /// the first.
     pub(super) fn tells_violation(&self, row: usize, violation: RecordId) -> bool {
-        let story = &self.story;
-        let row = &self.rows[row];
-        let step = story.step_at(violation).map(|step| &story.steps[step]);
-        let is_cited =
-            step.is_some_and(|step| Some(step.first) == row.event && step.cites(violation));
-        row.event == Some(violation) || (is_cited && !row.is_authored)
+        let event = self.drawing.selection.excerpt.events.get(row);
+        event.is_some_and(|event| self.drawing.tells_violation(event, violation))
     }
 }
 
@@ -170,7 +164,7 @@ impl<'a> Artist<'a> {
                 .of_node(node as _)
                 .map_or(-1_000.0, |lane| columns.xs[lane])
         };
-        self.painter.scene.lanes = (0..drawing.run.names().len()).map(x_of).collect();
+        self.painter.scene.lanes = (0..drawing.lanes.process_count()).map(x_of).collect();
     }
 
     fn draw_background(&mut self) {
@@ -216,7 +210,7 @@ impl<'a> Artist<'a> {
     /// Underlays the arrows and the lanes that lead from one selected event to the other.
     fn draw_causal_path(&mut self) {
         let VerticalLayout { graph, drawing, .. } = self.layout;
-        let path = drawing.pointer.causal_path(drawing.trace);
+        let path = drawing.causal_path();
         let drawn = path.into_iter().filter(|&id| drawing.mark_of(id).is_some());
         let nodes = Vec::from_iter(drawn.filter_map(|id| graph.node_near(drawing, id)));
         for &[from, to] in nodes.array_windows() {
@@ -343,9 +337,10 @@ impl<'a> Artist<'a> {
             } else {
                 self.painter.draw_mark(&spot);
             }
-            let represents = |id: RecordId| id == mark.id || mark.shared.contains(&id);
-            self.painter
-                .draw_rings(&spot, drawing.emphasis(&offending, &represents));
+            self.painter.draw_rings(
+                &spot,
+                drawing.emphasis(&offending, &|id| mark.stands_for(id)),
+            );
             if let (Some(clock), Some(rect)) = (&mark.clock, clocks.get(&position)) {
                 // The lane would strike through the digits.
                 if self.layout.columns.lanes_under(rect.x, rect.right()) > 0 {
@@ -482,7 +477,7 @@ impl<'a> Artist<'a> {
             number: row.number,
             top,
             bottom,
-            is_violation: drawing.index.violations().iter().any(is_violation),
+            is_violation: drawing.violation_records().iter().any(is_violation),
             number_at: (columns.lanes_right + NUMBER_RADIUS + 3.0, first_y),
             time: ((columns.text_left, first_y), row.time.clone()),
             lines: lines.into_iter().enumerate().map(line).collect(),
@@ -511,7 +506,7 @@ impl<'a> Artist<'a> {
         let near = graph.node_near(drawing, event);
         let y = near.map_or(self.placement.row_edges[0], |node| self.placement.ys[node]);
         let later = graph.nodes.iter().zip(&self.placement.ys);
-        let at_us = drawing.trace.record(event).at_us;
+        let at_us = drawing.times().us(event);
         let earlier = later.take_while(|(node, _)| node.at_us < at_us);
         let earlier = earlier.filter(|(node, _)| node.has_time());
         let at = (number.0, earlier.fold(y, |y, (_, other)| y.max(*other)));
@@ -544,10 +539,7 @@ impl<'a> Artist<'a> {
 
         // An author's row also has what precedes its event. That has not led to a fault or to a
         // request.
-        let is_action = |id: RecordId| {
-            layout.drawing.index.changes().contains(&id)
-                || layout.drawing.trace.record(id).kind == RecordKind::Request
-        };
+        let is_action = |id: RecordId| layout.drawing.is_action(id);
         let first_may_move = row.is_authored && row.event.is_some_and(is_action);
 
         let mut lines = Vec::new();
@@ -581,7 +573,7 @@ impl<'a> Artist<'a> {
         });
 
         let mut remarks = Vec::new();
-        if !drawing.run.scenario().setup.is_always_holding() {
+        if !drawing.times().is_only_order() {
             remarks.push("Not to scale.".into());
         }
         remarks.extend(drawing.explain_bars());
@@ -593,10 +585,9 @@ impl<'a> Artist<'a> {
         if !graph.sides.is_empty() {
             remarks.extend(drawing.explain_sides(true));
         }
-        let cuts = drawing.index.hints.cuts().iter();
+        let cuts = drawing.cuts().iter();
         remarks.extend(cuts.filter_map(|cut| cut.error.clone()));
-        if let Some(rule) = drawing.selection.excerpt.eventual_violation {
-            let name = drawing.run.scenario().lab.spec().plain_name(rule);
+        if let Some(name) = drawing.eventual_violation() {
             remarks.push(format!("The rule “{name}” is violated in the end."));
         }
         remarks.extend(drawing.remarks_on_marks(self.labels.missing_clocks));

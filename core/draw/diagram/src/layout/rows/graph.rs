@@ -4,20 +4,16 @@
 use super::Style;
 use super::columns::Columns;
 use super::steps::Row;
-use crate::index::BandStart;
-use crate::index::bands::{merge_idle_bands, merge_similar_bands};
 use crate::layout::painter::footprint::Footprint;
 use crate::layout::painter::{ArrowEnd, ArrowLine, MARK_RADIUS, WAITING_DASH, chip_width};
 use crate::layout::painter::{BAR_OVERHANG, BAR_THICKNESS};
 use crate::layout::view::DiagramView;
 use crate::scene::theme::ColourRole;
 use crate::scene::{ArrowHitbox, Point, Rect};
-use crate::select::drawing::{Drawing, Mark, Side, Transmission};
-use crate::select::overview::StepDetail;
+use crate::select::drawing::{BandStart, Drawing, Mark, Side, Transmission};
 use crate::select::pointer::CutLine;
-use lightcone_engine::story::Story;
 use lightcone_trace::hints::{BandHint, BandShape, Hue};
-use lightcone_trace::{DropReason, MessageId, NodeId, RecordId, RecordKind, drop_reason};
+use lightcone_trace::{DropReason, MessageId, NodeId, RecordId, RecordKind};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
@@ -72,7 +68,7 @@ pub(crate) type NodeKey = (RecordId, Slot);
 pub(super) enum NodeKind {
     /// By its position among the drawing's marks.
     Mark(usize),
-    /// The strip of a folded stretch, by its position among the overview's sections.
+    /// The strip of a folded stretch, by its position among the graph's `fold_names`.
     Fold(usize),
     Cross,
     /// The end of an arrow at a record without a mark, such as a retransmission.
@@ -157,6 +153,7 @@ pub(super) struct Graph {
     pub(super) bands: Vec<Band>,
     pub(super) sides: Vec<(Side, Span)>,
     pub(super) cuts: Vec<Cut>,
+    pub(super) fold_names: Vec<String>,
     /// By the records at which the bars stand.
     pub(super) bar_names: BTreeMap<RecordId, String>,
 }
@@ -168,11 +165,9 @@ impl Graph {
         rows: &[Row],
         view: &DiagramView,
     ) -> Graph {
-        let story = drawing.selection.story();
         let style = view.paper().map_or(Style::PLAIN, |paper| paper.style);
         let mut builder = GraphBuilder {
-            bufferings: told_bufferings(drawing, &story),
-            story: &story,
+            bufferings: drawing.told_bufferings(),
             style,
             is_printed: view.millimetres.is_some(),
             crosses: BTreeMap::new(),
@@ -248,7 +243,6 @@ struct GraphBuilder<'a> {
     columns: &'a Columns,
     rows: &'a [Row],
     offending: Vec<RecordId>,
-    story: &'a Story,
     style: Style,
     is_printed: bool,
     /// The crosses so far, by the tail of their arrow and the bits of their position.
@@ -273,7 +267,7 @@ impl GraphBuilder<'_> {
             self.graph.nodes.push(Node {
                 key,
                 kind,
-                at_us: self.drawing.trace.record(key.0).at_us,
+                at_us: self.drawing.times().us(key.0),
                 row,
                 x,
                 shape,
@@ -306,8 +300,9 @@ impl GraphBuilder<'_> {
     fn add_mark(&mut self, position: usize) {
         let mark = &self.drawing.marks[position];
         let x = self.columns.xs[mark.lane];
-        let represents = |id: RecordId| id == mark.id || mark.shared.contains(&id);
-        let mut emphasis = self.drawing.emphasis(&self.offending, &represents);
+        let mut emphasis = self
+            .drawing
+            .emphasis(&self.offending, &|id| mark.stands_for(id));
         // On screen, a click must not move the event under the pointer.
         emphasis.is_selected &= self.is_printed;
         let ring = if emphasis.has_ring() {
@@ -387,23 +382,22 @@ impl GraphBuilder<'_> {
     }
 
     fn add_folds(&mut self) {
-        let drawing = self.drawing;
-        let Some(plan) = drawing.plan else {
-            return;
-        };
-        for (position, section) in plan.sections.iter().enumerate() {
-            if section.detail == StepDetail::Folded && drawing.records.contains(&section.first) {
-                let lanes = 0..drawing.lanes.all.len();
-                let strip = Footprint::of_rect(Rect {
-                    x: 0.0,
-                    y: 0.0,
-                    w: self.columns.lanes_right,
-                    h: FOLD_HEIGHT,
-                });
-                let key = (section.first, Slot::Network);
-                let kind = NodeKind::Fold(position);
-                self.add_node(key, kind, strip.centre.0, lanes, Some(strip));
+        for (records, name) in self.drawing.folds() {
+            // One that has begun before the figure has no strip.
+            if self.drawing.start_of_fold(records.start) != Some(records.start) {
+                continue;
             }
+            let lanes = 0..self.drawing.lanes.all.len();
+            let strip = Footprint::of_rect(Rect {
+                x: 0.0,
+                y: 0.0,
+                w: self.columns.lanes_right,
+                h: FOLD_HEIGHT,
+            });
+            let key = (records.start, Slot::Network);
+            let kind = NodeKind::Fold(self.graph.fold_names.len());
+            self.add_node(key, kind, strip.centre.0, lanes, Some(strip));
+            self.graph.fold_names.push(name);
         }
     }
 
@@ -469,7 +463,7 @@ impl GraphBuilder<'_> {
         // Along an axis, the box at one of its ends would say what the arrow carries.
         if line.wordings.is_empty()
             && !arrow.link
-            && drawn.lanes.iter().any(|&lane| self.has_boxes(lane))
+            && drawn.lanes.iter().any(|&lane| self.drawing.has_boxes(lane))
         {
             line.wordings = self.drawing.label_without_box(drawn);
         }
@@ -477,13 +471,13 @@ impl GraphBuilder<'_> {
             return self.add_unreceived(tail, drawn.lanes, line);
         }
         line.hitbox.end = Some(arrow.end);
-        let end = self.drawing.trace.record(arrow.end);
-        if end.kind == RecordKind::Drop {
-            return self.add_loss(drawn, tail, line);
+        if let Some(reason) = self.drawing.loss_of(drawn) {
+            return self.add_loss(drawn, reason, tail, line);
         }
 
         line.alpha = line.alpha.min(self.drawing.alpha_of(arrow.end));
-        let buffering = self.bufferings.get(&(arrow.origin, end.node)).copied();
+        let node = self.drawing.node_of(arrow.end);
+        let buffering = self.bufferings.get(&(arrow.origin, node)).copied();
         let early_arrival = match (buffering, drawn.arrival) {
             (Some(id), _) if (drawn.start..arrow.end).contains(&id) => {
                 Some((id, Slot::Lane(receiver), "buffered"))
@@ -506,13 +500,19 @@ impl GraphBuilder<'_> {
         self.add_link(Link { tail, head, line });
     }
 
-    fn add_loss(&mut self, drawn: &Transmission, tail: usize, mut line: ArrowLine) {
+    fn add_loss(
+        &mut self,
+        drawn: &Transmission,
+        reason: DropReason,
+        tail: usize,
+        mut line: ArrowLine,
+    ) {
         let loss = drawn.arrow.end;
         let [sender, receiver] = drawn.lanes;
         let mut key = (loss, Slot::Loss);
         let mut lanes = 0..0;
         let mut x = self.short_of(sender, receiver);
-        match drop_reason(self.drawing.trace.record(loss)) {
+        match reason {
             DropReason::Crashed => (x, lanes) = (self.columns.xs[receiver], receiver..receiver + 1),
             DropReason::Partition
                 if let Some(side) = self.drawing.side_that_stops(loss, drawn.lanes) =>
@@ -522,7 +522,7 @@ impl GraphBuilder<'_> {
                 // It ends just beside its sender, so any later it would run along the lane. That is
                 // still better than a cross far from the sentence that tells the loss.
                 let is_told_later =
-                    self.is_cited(loss) && self.row_of(loss) > self.graph.nodes[tail].row;
+                    self.drawing.is_cited(loss) && self.row_of(loss) > self.graph.nodes[tail].row;
                 if starts_inside && side.start < drawn.start && !is_told_later {
                     let send = self.graph.nodes[tail].key.0;
                     key = (send, Slot::Unreceived(drawn.arrow.message));
@@ -534,7 +534,7 @@ impl GraphBuilder<'_> {
         // The copies of a multicast that end at one edge of a partition share a line and a cross.
         let place = (tail, x.to_bits());
         let head = match self.crosses.get(&place) {
-            Some(&shared) if !self.is_cited(loss) => {
+            Some(&shared) if !self.drawing.is_cited(loss) => {
                 line.wordings.clear();
                 shared
             }
@@ -546,27 +546,6 @@ impl GraphBuilder<'_> {
         self.crosses.entry(place).or_insert(head);
         line.end = ArrowEnd::Lost;
         self.add_link(Link { tail, head, line });
-    }
-
-    fn is_cited(&self, id: RecordId) -> bool {
-        let step = self.story.step_at(id).map(|step| &self.story.steps[step]);
-        step.is_some_and(|step| step.cites(id)) || self.drawing.is_pinned(id)
-    }
-
-    fn has_boxes(&self, lane: usize) -> bool {
-        let Drawing {
-            index,
-            lanes,
-            records,
-            ..
-        } = self.drawing;
-        let mut bands = lanes.all[lane]
-            .bands(index, records)
-            .iter()
-            .flat_map(|start| &start.band);
-        bands
-            .next()
-            .is_some_and(|band| band.shape == BandShape::Solid)
     }
 
     fn add_unreceived_messages(&mut self) {
@@ -615,12 +594,7 @@ impl GraphBuilder<'_> {
         if row.is_thin {
             return;
         }
-        let starts = row.bands(drawing.index, &drawing.records);
-        let starts = if self.style.is_dense {
-            merge_similar_bands(starts, |band| band.shape != BandShape::Solid)
-        } else {
-            merge_idle_bands(starts)
-        };
+        let starts = drawing.merged_bands(lane, self.style.is_dense);
         let mut changes: Vec<(Option<usize>, Option<Arc<BandHint>>)> = Vec::new();
         for (position, start) in starts.iter().enumerate() {
             let next = starts.get(position + 1);
@@ -727,8 +701,8 @@ impl GraphBuilder<'_> {
         let drawing = self.drawing;
         // All changes within a fold happen at its strip, even those at a mark that is drawn after it.
         // Otherwise a later state would seem to come first.
-        let fold = drawing.plan.and_then(|plan| plan.fold_at(id));
-        let strip = fold.and_then(|fold| self.by_key.get(&(fold.first, Slot::Network)));
+        let fold = drawing.start_of_fold(id);
+        let strip = fold.and_then(|first| self.by_key.get(&(first, Slot::Network)));
         if let Some(&strip) = strip {
             return Some(strip);
         }
@@ -784,21 +758,13 @@ impl GraphBuilder<'_> {
 
     fn add_hinted_cuts(&mut self) {
         let drawing = self.drawing;
-        for cut in drawing
-            .index
-            .hints
-            .cuts()
-            .iter()
-            .filter(|cut| cut.error.is_none())
-        {
+        for cut in drawing.cuts().iter().filter(|cut| cut.error.is_none()) {
             let mut crossings = Vec::new();
             for (position, lane) in drawing.lanes.all.iter().enumerate() {
                 let outside = cut.first_outside.get(&lane.node).copied();
                 let outside = outside.filter(|id| drawing.records.contains(id));
                 crossings.push(outside.map(|id| {
-                    let id = drawing
-                        .mark_of(id)
-                        .map_or(id, |mark| drawing.marks[mark].id);
+                    let id = drawing.marked_record(id);
                     self.add_point((id, Slot::Cut(position)), position)
                 }));
             }
@@ -809,18 +775,6 @@ impl GraphBuilder<'_> {
             });
         }
     }
-}
-
-/// The records at which a step says that a link layer buffers a message, by its send and receiver.
-fn told_bufferings(drawing: &Drawing, story: &Story) -> BTreeMap<(RecordId, NodeId), RecordId> {
-    let mut found = BTreeMap::new();
-    for clause in story.steps.iter().flat_map(|step| &step.clauses) {
-        let record = drawing.trace.record(clause.record);
-        if record.kind == RecordKind::Link && drawing.plan.is_some() {
-            found.insert((record.cause, record.node), clause.record);
-        }
-    }
-    found
 }
 
 fn mark_radius(mark: &Mark) -> f32 {

@@ -12,15 +12,12 @@ use super::VerticalLayout;
 use super::columns::{Columns, NUMBER_RADIUS};
 use super::graph::{Band, Link, Node, NodeKind, Span};
 use super::placement::Placement;
-use crate::index::causes::trigger_of;
 use crate::layout::painter::footprint::{Footprint, FootprintIndex};
 use crate::layout::painter::{ArrowEnd, Font, SMALL_FONT, is_unbreakable};
 use crate::scene::Point;
 use crate::scene::geometry::Orientation;
 use crate::scene::geometry::{direction, distance, distance_to_segment, lerp};
 use crate::scene::theme::ColourRole;
-use crate::select::drawing::Mark;
-use lightcone_trace::RecordKind;
 use lightcone_trace::hints::{Hue, Stroke};
 use std::collections::BTreeSet;
 
@@ -303,10 +300,10 @@ impl Labeller<'_> {
             rows,
             ..
         } = self.layout;
-        for violation in drawing.run.violations() {
+        for violation in drawing.violations() {
             let row = rows.partition_point(|row| row.first <= violation.id) - 1;
-            let node = match violation.events.last() {
-                Some(&id) if drawing.mark_of(id).is_some() => graph.node_near(drawing, id),
+            let node = match violation.culprit {
+                Some(id) if drawing.mark_of(id).is_some() => graph.node_near(drawing, id),
                 _ => None,
             };
             let Some(node) = node else { continue };
@@ -662,7 +659,7 @@ impl Labeller<'_> {
                 let is_multicast = old_tail.x == new_tail.x && old_tail.at_us == new_tail.at_us;
                 // Requests that race each have their own label.
                 let is_reply = old_tail.x != new_tail.x
-                    && trigger_of(self.layout.drawing.trace, new.line.hitbox.origin).is_some()
+                    && self.layout.drawing.is_reaction(new.line.hitbox.origin)
                     && old_tail.row == new_tail.row
                     && graph.nodes[old.head].x == graph.nodes[new.head].x
                     && (new.tail < old.head || new.line.stroke == Stroke::Faint);
@@ -801,18 +798,11 @@ impl Labeller<'_> {
 
     /// Writes the name of each fold in its strip, and keeps other words out of that.
     fn place_names_of_folds(&mut self) {
-        let VerticalLayout {
-            graph,
-            drawing,
-            columns,
-            ..
-        } = self.layout;
+        let VerticalLayout { graph, columns, .. } = self.layout;
         for (position, node) in graph.nodes.iter().enumerate() {
             let y = self.placement.ys[position];
-            if let (NodeKind::Fold(section), Some(plan), Some(strip)) =
-                (node.kind, drawing.plan, node.footprint(0.0, y))
-            {
-                let name = drawing.words.label(&plan.sections[section].heading);
+            if let (NodeKind::Fold(fold), Some(strip)) = (node.kind, node.footprint(0.0, y)) {
+                let name = graph.fold_names[fold].clone();
                 let xs = ARROW_SHARES.map(|share| (share * columns.lanes_right, y));
                 self.place_near(
                     &xs,
@@ -839,10 +829,9 @@ impl Labeller<'_> {
             }
 
             // Where a sentence stands beside the mark, only one without an arrow needs a callout.
-            let is_lone = matches!(mark.kind, RecordKind::Local | RecordKind::Timeout)
-                && drawing.trace.record(mark.id).code == 0;
-            let has_hidden_cause = self.is_groups_own_doing(mark);
-            let needs_callout = is_lone || has_hidden_cause || !self.layout.has_sentences();
+            let has_hidden_cause = drawing.is_groups_own_doing(mark);
+            let needs_callout =
+                drawing.is_lone(mark) || has_hidden_cause || !self.layout.has_sentences();
             let callout_cost = if has_hidden_cause {
                 MISSING_EXPLANATION
             } else {
@@ -854,10 +843,7 @@ impl Labeller<'_> {
                 None
             };
             // An author's sentences do not tell each request.
-            let heading = mark
-                .column
-                .as_ref()
-                .filter(|_| drawing.selection.excerpt.is_authored(drawing.run));
+            let heading = mark.column.as_ref().filter(|_| drawing.is_authored());
             let (note_font, note_cost) = match drawing.has_value(mark) {
                 true => (Font::SMALL, MISSING_CLOCK),
                 false => (Font::MUTED, MISSING_EXPLANATION),
@@ -876,21 +862,6 @@ impl Labeller<'_> {
         }
     }
 
-    /// Whether a mark's callout tells what a group does unasked, such as an expiry. The group's lane
-    /// hides the timeout that caused it.
-    fn is_groups_own_doing(&self, mark: &Mark) -> bool {
-        let VerticalLayout { drawing, story, .. } = self.layout;
-        let log = &story.log;
-        let is_unasked = |id| {
-            let hints = drawing.index.hints.record(id);
-            hints.is_some_and(|hints| hints.callout.is_some())
-                && log
-                    .owner(id)
-                    .is_some_and(|id| log.episode(id).request.is_none())
-        };
-        drawing.lanes.all[mark.lane].is_group && mark.step.clone().any(is_unasked)
-    }
-
     fn place_name_of_bar(&mut self, node: usize, name: &str, hue: Hue) {
         let y = self.placement.ys[node];
         let Some(bar) = self.layout.graph.nodes[node]
@@ -900,7 +871,7 @@ impl Labeller<'_> {
             return;
         };
         let font = Font::SMALL.in_hue(hue).with_halo();
-        let forms = forms_of(&self.layout.drawing.words.label(name), font);
+        let forms = forms_of(name, font);
         let mut places = Vec::new();
         for (form_index, form) in forms.iter().enumerate() {
             // Prefer the ends of the bar, and then the places above and below it.

@@ -8,7 +8,6 @@
 use super::VerticalLayout;
 use super::graph::{Link, Node, NodeKey, NodeKind, Slot};
 use super::labels::{Fault, TAG_LINE_PX, tag_lines};
-use crate::index::changes_status;
 use crate::layout::painter::footprint::{Footprint, FootprintIndex};
 use crate::layout::painter::routing::{CLEARANCE, COLLISION_COST, route, route_loop};
 use crate::scene::Point;
@@ -244,7 +243,7 @@ impl<'a> Placer<'a> {
         if is_across && self.now_us.is_some() {
             self.floor = self.latest + 2.0 * MARK_GAP + node.half().1;
         } else if self.now_us != Some(node.at_us) {
-            let silence_us = SILENCE_DELAYS * self.layout.drawing.index.story_unit();
+            let silence_us = SILENCE_DELAYS * self.layout.drawing.times().delay_us();
             let is_late = |now_us: u64| node.at_us.saturating_sub(now_us) as f64 > silence_us;
             let gap = if self.now_us.is_some_and(is_late) {
                 SILENCE_GAP * spacing.min(1.0)
@@ -279,7 +278,7 @@ impl<'a> Placer<'a> {
             let drawing = &self.layout.drawing;
             self.process_ys[drawing.lanes.tracks_around(drawing.marks[mark].lane)].fill(y);
             // Others may react to a fault in the same instant, without a message.
-            if changes_status(drawing.marks[mark].kind) {
+            if drawing.marks[mark].is_fault() {
                 self.floor = y;
             }
         }
@@ -371,7 +370,7 @@ impl<'a> Placer<'a> {
     }
 
     fn soon_us(&self) -> u64 {
-        (self.layout.drawing.index.story_unit() / 4.0) as u64
+        (self.layout.drawing.times().delay_us() / 4.0) as u64
     }
 
     /// Takes the cheapest combination of a shift and of curves for the arrows that end here.

@@ -6,9 +6,7 @@ use crate::select::drawing::Drawing;
 use crate::select::steps::KeyEvent;
 use lightcone_base::format::with_thousands;
 use lightcone_base::json::millis_text;
-use lightcone_engine::story::Story;
-use lightcone_trace::causality::step_input;
-use lightcone_trace::{RecordId, RecordKind, Trace};
+use lightcone_trace::RecordId;
 
 const TIME_GAP: f32 = 6.0;
 
@@ -91,16 +89,13 @@ impl Row {
 
 /// Divides a view into one row for each step, or a single row if it has no steps. The first row
 /// begins with the view's first record.
-pub(super) fn divide(drawing: &Drawing, story: &Story, columns: &Columns) -> Vec<Row> {
+pub(super) fn divide(drawing: &Drawing, columns: &Columns) -> Vec<Row> {
     let mut rows: Vec<Row> = Vec::new();
     for event in &drawing.selection.excerpt.events {
-        let first = match rows.last().and_then(|row| row.event) {
-            Some(previous) => after_simultaneous_requests(drawing.trace, event.id, previous)
-                .unwrap_or_else(|| first_record(drawing, story, event, previous)),
-            None => 0,
-        };
+        let previous = rows.last().and_then(|row| row.event);
+        let first = previous.map_or(0, |previous| drawing.start_of_step(event, previous));
         let first = rows.last().map_or(first, |row| first.max(row.first));
-        rows.push(step_row(drawing, story, columns, event, first));
+        rows.push(step_row(drawing, columns, event, first));
     }
     if rows.is_empty() {
         rows.push(Row {
@@ -120,97 +115,11 @@ pub(super) fn divide(drawing: &Drawing, story: &Story, columns: &Columns) -> Vec
     rows
 }
 
-/// If a step's `event` is a request in the same instant as the `previous` step's, the first record
-/// after all such requests. They then share the upper row, and so one height.
-fn after_simultaneous_requests(
-    trace: &Trace,
-    event: RecordId,
-    previous: RecordId,
-) -> Option<RecordId> {
-    let at_us = trace.record(event).at_us;
-    let is_of_request = |id: RecordId| {
-        let input = trace.record(step_input(trace, id).unwrap_or(id));
-        (input.kind, input.at_us) == (RecordKind::Request, at_us)
-    };
-    let is_simultaneous = (previous..=event).all(is_of_request);
-    is_simultaneous.then(|| {
-        (event..trace.len())
-            .find(|&id| !is_of_request(id))
-            .unwrap_or(trace.len())
-    })
-}
-
-/// The first record in the row of a step's `event`.
-///
-/// An automatic step begins with its event, or with the send of a message that it receives or
-/// misses. The event of an author's step is the outcome, so its row also covers what led to that
-/// outcome since the `previous` step's event.
-fn first_record(
-    drawing: &Drawing,
-    story: &Story,
-    event: &KeyEvent,
-    previous: RecordId,
-) -> RecordId {
-    let mark = drawing.mark_of(event.id).map(|mark| drawing.marks[mark].id);
-    let mut starts = vec![event.id];
-    starts.extend(mark);
-    let cause = drawing.trace.record(mark.unwrap_or(event.id)).cause_id();
-    if event.is_automatic() {
-        let told_until = story
-            .step_at(previous)
-            .map(|step| story.steps[step].told_until);
-        let plan = drawing.plan;
-        let section = plan.and_then(|plan| plan.section_at(event.id));
-        let causes = [cause, section.and_then(|section| section.first_cause)];
-        starts.extend(
-            causes
-                .into_iter()
-                .flatten()
-                .filter(|cause| Some(*cause) > told_until),
-        );
-    } else {
-        let episode = story.log.owner(event.id).map(|id| story.log.episode(id));
-        starts.extend(episode.map(|episode| episode.first));
-        starts.extend(cause);
-        starts.extend(last_message_before(drawing, event.id));
-    }
-    // A mark that stands for the previous event has to stay in that row.
-    let previous_mark = drawing.mark_of(previous).map(|mark| drawing.marks[mark].id);
-    starts.retain(|start| *start > previous && Some(*start) > previous_mark);
-    starts.into_iter().min().unwrap_or(event.id)
-}
-
-/// The marks at both ends of the message whose handler has made a record. For a violation, that is
-/// the handler of the event that completes it.
-fn last_message_before(drawing: &Drawing, id: RecordId) -> Vec<RecordId> {
-    let trace = drawing.trace;
-    let violations = drawing.run.violations();
-    let violation = violations.iter().find(|violation| violation.id == id);
-    let culprit = violation.and_then(|violation| violation.events.last().copied());
-    let Some(input) = step_input(trace, culprit.unwrap_or(id)) else {
-        return Vec::new();
-    };
-    let record = trace.record(input);
-    let send = (record.kind == RecordKind::Receive).then(|| trace.message(record.message).send);
-    let drawn_at = |id: RecordId| {
-        drawing
-            .mark_of(id)
-            .map_or(id, |mark| drawing.marks[mark].id)
-    };
-    Vec::from_iter(send.into_iter().chain([input]).map(drawn_at))
-}
-
-fn step_row(
-    drawing: &Drawing,
-    story: &Story,
-    columns: &Columns,
-    event: &KeyEvent,
-    first: RecordId,
-) -> Row {
+fn step_row(drawing: &Drawing, columns: &Columns, event: &KeyEvent, first: RecordId) -> Row {
     let mut time = String::new();
     let mut indent = 0.0;
     if columns.shows_times {
-        time = format_time(drawing.trace.record(event.id).at_us);
+        time = format_time(drawing.times().us(event.id));
         indent = Font::MUTED.width(&time) + TIME_GAP;
     }
     let paragraph = |record: RecordId, text: &str, indent: f32| Paragraph {
@@ -222,21 +131,10 @@ fn step_row(
     };
     let compact = paragraph(event.id, &event.step.says, indent);
 
-    // An author, a script or the user may have replaced the story's sentences. Give each sentence
-    // its own paragraph only if the text is still the story's.
-    let step = story.step_at(event.id).map(|step| &story.steps[step]);
-    let sentences = step.map_or(&[][..], |step| &step.sentences);
-    let texts = Vec::from_iter(
-        sentences
-            .iter()
-            .map(|sentence| drawing.words.apply(&sentence.text)),
-    );
     let mut spread = Vec::new();
-    if texts.join(" ") == event.step.says {
-        for (sentence, text) in sentences.iter().zip(&texts) {
-            let indent = if spread.is_empty() { indent } else { 0.0 };
-            spread.push(paragraph(sentence.record, text, indent));
-        }
+    for (record, text) in drawing.sentences_of(event) {
+        let indent = if spread.is_empty() { indent } else { 0.0 };
+        spread.push(paragraph(record, &text, indent));
     }
     if spread.is_empty() {
         spread.push(compact.clone());

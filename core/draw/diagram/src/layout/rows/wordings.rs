@@ -7,7 +7,6 @@ use super::labels::{BAND_WIDTH, narrowest_width, tag_font};
 use crate::layout::painter::Font;
 use crate::layout::wording::{choose_wordings, state_of};
 use crate::select::drawing::Drawing;
-use lightcone_trace::RecordId;
 use lightcone_trace::hints::BandShape;
 use std::collections::BTreeSet;
 
@@ -36,9 +35,8 @@ impl Graph {
 
     /// The names of bars count among the labels of their kind, and always have room.
     fn choose_labels(&mut self, drawing: &Drawing, width_of: TextWidth) {
-        let marks = drawing.marks.iter().filter(|mark| mark.bar.is_some());
-        let bar_of = |id: RecordId| Some((id, drawing.plan?.bars.get(&id)?));
-        let bars = Vec::from_iter(marks.filter_map(|mark| bar_of(mark.id)));
+        let marks = drawing.marks.iter();
+        let bars = Vec::from_iter(marks.filter_map(|mark| Some((mark.id, mark.bar.as_ref()?))));
         let lines = self.links.iter().map(|link| &link.line);
         let mut labels = Vec::from_iter(lines.map(|line| (line.kind, &line.wordings[..])));
         labels.extend(bars.iter().map(|(_, bar)| (bar.kind, &bar.wordings[..])));

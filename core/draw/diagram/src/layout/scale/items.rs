@@ -4,22 +4,17 @@
 //! two instants. A *silence* is a long interval that no arrow spans.
 
 use super::LabelRoom;
-use crate::index::BandStart;
-use crate::index::DiagramIndex;
-use crate::index::axis::Axis;
-use crate::index::changes_status;
 use crate::layout::painter::{
     BAND_FONT, CHIP_GAP, LABEL_FONT, MARK_SPACING, SMALL_FONT, chip_width,
 };
 use crate::layout::view::DiagramView;
 use crate::scene::geometry::Orientation;
 use crate::scene::text::text_width;
-use crate::select::drawing::{Drawing, Mark, Transmission};
+use crate::select::drawing::{BandStart, Drawing, Mark, Transmission};
+use crate::select::times::{Axis, Times};
 use lightcone_base::shared_map::SharedMap;
-use lightcone_engine::Run;
 use lightcone_trace::DropReason;
 use lightcone_trace::MessageId;
-use lightcone_trace::drop_reason;
 use lightcone_trace::hints::{BandHint, BandShape, Hue, Stroke};
 use lightcone_trace::{RecordId, RecordKind};
 
@@ -159,8 +154,7 @@ pub(super) enum Interval {
 
 /// Collects the items of a view.
 pub(super) struct Collector<'a> {
-    pub(super) run: &'a Run,
-    pub(super) index: &'a DiagramIndex,
+    pub(super) times: Times<'a>,
     pub(super) view: &'a DiagramView,
     pub(super) drawing: &'a Drawing<'a>,
     pub(super) items: Vec<Item>,
@@ -172,10 +166,8 @@ impl<'a> Collector<'a> {
         drawing: &'a Drawing<'a>,
         view: &'a DiagramView,
     ) -> (Collector<'a>, Vec<BandNeed>) {
-        let Drawing { run, index, .. } = drawing;
         let mut collector = Collector {
-            run,
-            index,
+            times: drawing.times(),
             view,
             drawing,
             items: Vec::new(),
@@ -206,11 +198,10 @@ impl<'a> Collector<'a> {
     }
 
     fn item(&self, id: RecordId) -> Item {
-        let trace = self.run.trace();
         Item {
             id,
-            at_us: trace.record(id).at_us,
-            units: self.index.units(Axis::Story, trace, id),
+            at_us: self.times.us(id),
+            units: self.times.units(Axis::Story, id),
             ..Item::default()
         }
     }
@@ -240,7 +231,7 @@ impl<'a> Collector<'a> {
                 is_attached: mark.is_attached,
                 kind: match chip {
                     Some(_) => ItemKind::Chip,
-                    None if changes_status(mark.kind) => ItemKind::Fault,
+                    None if mark.is_fault() => ItemKind::Fault,
                     None => ItemKind::Other,
                 },
                 clock_px: self.clock_px(mark),
@@ -308,19 +299,18 @@ impl<'a> Collector<'a> {
     /// Adds the changes of a lane's band, and returns the band that the lane starts with.
     fn add_bands(&mut self, lane: usize) -> BandNeed {
         let records = &self.drawing.records;
-        let trace = self.run.trace();
         let row = &self.drawing.lanes.all[lane];
         let starts = if row.is_thin {
             &[]
         } else {
-            row.bands(self.index, records)
+            self.drawing.bands(lane)
         };
-        let time = |start: &BandStart| trace.record(start.record).at_us;
+        let time = |start: &BandStart| self.times.us(start.record);
         let first_us = self
             .drawing
             .marks
             .first()
-            .map_or(0, |mark| trace.record(mark.id).at_us);
+            .map_or(0, |mark| self.times.us(mark.id));
 
         let mut first_band = BandNeed::default();
         let mut seen = Vec::<&String>::new();
@@ -354,11 +344,7 @@ impl<'a> Collector<'a> {
                 need.word_px = need.word_px.map(|px| px.max(LETTER_PX));
             }
 
-            if self
-                .drawing
-                .plan
-                .is_some_and(|plan| plan.is_folded(start.record))
-            {
+            if self.drawing.start_of_fold(start.record).is_some() {
                 continue;
             }
             let precedes_marks = time(start) == 0 && first_us > 0;
@@ -393,7 +379,7 @@ impl<'a> Collector<'a> {
         };
         let span_us = (last.at_us - first.at_us) as f64;
         let silence_us =
-            (SILENCE_DELAYS_MIN * self.index.story_unit()).max(SILENCE_SHARE_MIN * span_us);
+            (SILENCE_DELAYS_MIN * self.times.delay_us()).max(SILENCE_SHARE_MIN * span_us);
 
         // Going backwards, the earliest start of an arrow that ends later.
         let mut earliest_sender = usize::MAX;
@@ -413,7 +399,7 @@ impl<'a> Collector<'a> {
             let overhang = previous.map(|other| other.trail).fold(0.0, f32::max);
 
             let is_expanded = || {
-                let mut gaps = self.index.folds(before.units, item.units).iter();
+                let mut gaps = self.times.inner_gaps(before.units, item.units).iter();
                 gaps.any(|gap| gap.open && gap.from_us < item.at_us && before.at_us < gap.to_us)
             };
             self.items[i].interval = if item.at_us > before.at_us && is_expanded() {
@@ -429,12 +415,11 @@ impl<'a> Collector<'a> {
 
     /// Adds what has a position but no mark: losses, retransmissions, partitions and violations.
     fn add_network_events(&mut self) {
-        let trace = self.run.trace();
         let ends = self.drawing.arrows.iter().map(|drawn| drawn.arrow.end);
-        let losses = ends.filter(|&id| trace.record(id).kind == RecordKind::Drop);
-        let cuts = self.index.changes().iter().copied().filter(|&id| {
+        let losses = ends.filter(|&id| self.drawing.kind_of(id) == RecordKind::Drop);
+        let cuts = self.drawing.faults().iter().copied().filter(|&id| {
             matches!(
-                trace.record(id).kind,
+                self.drawing.kind_of(id),
                 RecordKind::Partition | RecordKind::Heal
             )
         });
@@ -452,7 +437,7 @@ impl<'a> Collector<'a> {
             .iter()
             .filter(|drawn| drawn.start != drawn.arrow.origin)
             .map(|drawn| drawn.start);
-        let violations = self.index.violations().iter().copied();
+        let violations = self.drawing.violation_records().iter().copied();
 
         for id in losses
             .chain(resent)
@@ -468,24 +453,10 @@ impl<'a> Collector<'a> {
 
     /// The position of the item at which an arrow starts or ends with a record.
     fn item_of(&self, id: RecordId) -> Option<usize> {
-        let id = self
-            .drawing
-            .mark_of(id)
-            .map_or(id, |mark| self.drawing.marks[mark].id);
+        let id = self.drawing.marked_record(id);
         let first = self.items.partition_point(|item| item.id < id);
         let mut same = self.items[first..].iter().take_while(|item| item.id == id);
         Some(first + same.position(|item| item.band.is_none() && !item.is_sequential)?)
-    }
-
-    /// The wording of an arrow that the axis makes room for.
-    fn label_with_room(&self, drawn: &Transmission) -> Option<String> {
-        if self.drawing.value_on(drawn.arrow.message).is_some() {
-            self.drawing.wordings_of(drawn).pop()
-        } else if let Some(wordings) = &drawn.hint.wordings {
-            wordings.get(wordings.len() / 2).cloned()
-        } else {
-            Some(self.run.display_message_label(drawn.arrow.message))
-        }
     }
 
     /// Ties the end of each arrow to its start, and gives the first arrow of each round room for
@@ -496,14 +467,13 @@ impl<'a> Collector<'a> {
         let mut labels = SharedMap::default();
         // For each sender with chips, the ends of its arrows, and whether they lie below it.
         let mut ends_after_chips: SharedMap<usize, Vec<(usize, bool)>> = SharedMap::default();
-        let trace = self.run.trace();
         for drawn in &self.drawing.arrows {
             let (Some(from), Some(to)) = (self.item_of(drawn.start), self.item_of(drawn.arrow.end))
             else {
                 continue;
             };
-            let sent_us = trace.record(drawn.start).at_us;
-            let ended_us = trace.record(drawn.arrow.end).at_us;
+            let sent_us = self.times.us(drawn.start);
+            let ended_us = self.times.us(drawn.arrow.end);
             in_transit.retain(|(_, until_us)| *until_us >= sent_us);
 
             // An arrow needs no label if one of its kind is still in transit.
@@ -514,10 +484,12 @@ impl<'a> Collector<'a> {
                     && (drawn.hint.wordings.is_some() || other.arrow.origin == drawn.arrow.origin)
             };
             let is_first = !in_transit.iter().any(|(other, _)| is_same(other));
-            let label = is_first.then(|| self.label_with_room(drawn)).flatten();
-            let width = label.as_ref().map_or(0.0, |label| {
-                text_width(&self.drawing.words.apply(label), LABEL_FONT, true)
-            });
+            let label = is_first
+                .then(|| self.drawing.usual_wording(drawn))
+                .flatten();
+            let width = label
+                .as_ref()
+                .map_or(0.0, |label| text_width(label, LABEL_FONT, true));
             let wording_count = labels.len() + 1;
             let wording = *labels.get_or_insert_with((drawn.hint.hue, label), || wording_count);
             in_transit.push((drawn, ended_us));
@@ -546,14 +518,15 @@ impl<'a> Collector<'a> {
             };
             self.items[to].label = label;
             // A reply starts where its request ends, and a multicast has room further on.
-            let is_single = trace.record(drawn.start).sent_messages().len() == 1;
+            let is_single = self.drawing.is_unicast(drawn);
             if self.items[from].arrow.is_none() && from != to && is_single {
                 self.items[from].sent_label = Some(([a.min(b), a.max(b)], label));
             }
 
-            let end = trace.record(drawn.arrow.end);
-            let reaches_lane =
-                end.kind != RecordKind::Drop || drop_reason(end) == DropReason::Crashed;
+            let reaches_lane = matches!(
+                self.drawing.loss_of(drawn),
+                None | Some(DropReason::Crashed)
+            );
             self.items[to].arrow = Some(ArrowNeed {
                 sender: from.min(to),
                 gaps: [a.min(b), a.max(b)],

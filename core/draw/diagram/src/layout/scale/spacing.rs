@@ -18,11 +18,11 @@ use super::items::{
     SILENCE_SHARE_MIN, WORD_PADDING,
 };
 use super::{AxisScale, Knot, Silence};
-use crate::index::axis::Axis;
 use crate::layout::painter::MARK_SPACING;
 use crate::layout::view::DiagramView;
 use crate::select::drawing::Drawing;
 use crate::select::steps::KeyEvent;
+use crate::select::times::Axis;
 use lightcone_trace::RecordId;
 
 /// The least horizontal extent of an arrow, so that it visibly points forwards.
@@ -170,8 +170,7 @@ pub(crate) struct Spacing {
 impl Spacing {
     /// `end_us` extends the axis beyond the last mark.
     pub(crate) fn new(drawing: &Drawing, view: &DiagramView, end_us: Option<u64>) -> Spacing {
-        let Drawing { run, index, .. } = drawing;
-        let trace = run.trace();
+        let times = drawing.times();
         let records = drawing.records.clone();
         let (mut collector, first_bands) = Collector::collect(drawing, view);
         let items = &mut collector.items;
@@ -179,14 +178,14 @@ impl Spacing {
         let instant = |id: RecordId, at_us: u64| Item {
             id,
             at_us,
-            units: index.units_at(Axis::Story, trace, at_us as f64),
+            units: times.units_at(Axis::Story, at_us as f64),
             ..Item::default()
         };
         let first_us = items.first().map_or(0, |item| item.at_us);
         let last_us = items.last().map_or(0, |item| item.at_us);
         // On screen, the axis should not shift when the user adds the first event. So it starts at
         // time 0 even if that event comes a few message delays later.
-        let on_screen_us = end_us.map_or(0.0, |_| SILENCE_DELAYS_MIN * index.story_unit());
+        let on_screen_us = end_us.map_or(0.0, |_| SILENCE_DELAYS_MIN * times.delay_us());
         let lead_max_us = on_screen_us.max(LEAD_SHARE_MAX * last_us as f64);
         let has_short_lead = records.start == 0 && first_us > 0 && (first_us as f64) < lead_max_us;
         if items.is_empty() || has_short_lead {
@@ -194,10 +193,8 @@ impl Spacing {
         }
 
         // Held messages need room for their arrows.
-        let ends_with_held = run.scenario().setup.ends_holding()
-            && records.end >= trace.len()
-            && !run.frame().in_flight.is_empty();
-        let end_us = end_us.or(ends_with_held.then_some(run.scenario().until_us));
+        let ends_with_held = records.end >= times.record_count() && times.ends_with_held_message();
+        let end_us = end_us.or(ends_with_held.then_some(times.end_us()));
         if let Some(end_us) = end_us
             && end_us > last_us
         {
@@ -206,7 +203,7 @@ impl Spacing {
 
         collector.link_arrows();
         collector.classify_intervals();
-        if run.scenario().setup.is_always_holding() {
+        if times.is_only_order() {
             space_by_order(&mut collector.items);
         }
         Spacing::of_items(collector, first_bands)
@@ -214,7 +211,7 @@ impl Spacing {
 
     pub(super) fn of_items(collector: Collector<'_>, first_bands: Vec<BandNeed>) -> Spacing {
         let Collector {
-            index,
+            times,
             view,
             drawing,
             ..
@@ -252,7 +249,7 @@ impl Spacing {
             first_bands,
             records,
             bounds_us,
-            delay_us: index.story_unit(),
+            delay_us: times.delay_us(),
             row_px: 1_000.0,
             is_wrapped: false,
             has_columns,

@@ -7,13 +7,12 @@
 use super::items::{Collector, Interval, Item};
 use super::spacing::MARGIN_PX;
 use super::{AxisScale, Knot, Spacing};
-use crate::index::DiagramIndex;
-use crate::index::axis::Axis;
 use crate::layout::axis::axis_length;
 use crate::layout::framing::Framing;
 use crate::layout::view::DiagramView;
 use crate::select::selection::Background;
-use lightcone_engine::Run;
+use crate::select::source::Source;
+use crate::select::times::{Axis, Times};
 use lightcone_trace::RecordId;
 use std::rc::Rc;
 
@@ -55,24 +54,15 @@ struct Density {
 }
 
 impl Density {
-    /// A slower network gets flatter arrows. The width grows only with the square root of the
-    /// delay, since otherwise one round would fill the screen.
-    fn new(delay_us: f64, index: &DiagramIndex) -> Density {
-        let delay_px = DELAY_PX * (delay_us / index.story_unit()).sqrt();
+    /// The density just before a record. A slower network gets flatter arrows. The width grows only with
+    /// the square root of the delay, since otherwise one round would fill the screen.
+    fn at(times: Times, id: RecordId) -> Density {
+        let delay_us = times.delay_us_before(id);
+        let delay_px = DELAY_PX * (delay_us / times.delay_us()).sqrt();
         Density {
             delay_us,
             delay_px: delay_px.clamp(DELAY_PX_LIMITS.0, DELAY_PX_LIMITS.1),
         }
-    }
-
-    /// The density just before a record.
-    fn at(index: &DiagramIndex, id: RecordId) -> Density {
-        let mut changes = index.delay_changes.iter().rev();
-        let latest = changes.find(|(change, _)| *change < id);
-        Density::new(
-            latest.map_or(index.story_unit(), |&(_, delay_us)| delay_us.max(1) as f64),
-            index,
-        )
     }
 
     fn gap_px(self, us: f64) -> f64 {
@@ -148,30 +138,18 @@ impl Timeline {
         earlier.map_or(0, |&(id, _)| id)
     }
 
-    /// Places the run's new records, and returns the framing up to its end. Only a live run
-    /// shows heartbeats.
-    pub fn extend(
-        &mut self,
-        run: &Run,
-        index: &DiagramIndex,
-        view: &DiagramView,
-        is_live: bool,
-    ) -> Framing {
-        let record_count = run.trace().len();
+    pub(crate) fn grow(&mut self, source: Source, view: &DiagramView, is_live: bool) -> Framing {
+        let times = source.times();
+        let record_count = times.record_count();
         self.truncate(record_count);
-        let newest = if view.selection.skips_background() {
-            index.last_in_foreground(record_count)
-        } else {
-            record_count.checked_sub(1)
-        };
-        if newest >= Some(self.record_count) {
-            self.place_new_items(run, index, view);
+        if source.has_news(&view.selection, self.record_count) {
+            self.place_new_items(source, view);
         }
         self.record_count = record_count;
 
-        let axis_px = axis_length(&view.lanes(run, index), view);
+        let axis_px = axis_length(&view.lanes(source), view);
         let heartbeats_px = is_live.then(|| TAIL_PX_MAX.min(TAIL_SHARE_MAX * f64::from(axis_px)));
-        let (mut scale, background) = self.with_tail(run, index, heartbeats_px);
+        let (mut scale, background) = self.with_tail(times, heartbeats_px);
         let now = scale.knots[scale.knots.len() - 1];
         let needed = self.needed_px.max(now.px + LEAD_PX);
         if needed > self.length.max(axis_px) {
@@ -179,7 +157,7 @@ impl Timeline {
             self.length = needed + stride;
         }
         scale.knots.push(Knot {
-            units: now.units + index.story_unit(),
+            units: now.units + times.delay_us(),
             us: now.us,
             px: self.length.max(axis_px),
         });
@@ -194,18 +172,18 @@ impl Timeline {
         self.placed.knots[self.placed.knots.len() - 1]
     }
 
-    fn place_new_items(&mut self, run: &Run, index: &DiagramIndex, view: &DiagramView) {
-        let selected = view.selection.records_in(run.trace());
+    fn place_new_items(&mut self, source: Source, view: &DiagramView) {
+        let selected = source.records(&view.selection);
         let records = self.context_start().clamp(selected.start, selected.end)..selected.end;
         self.placed.records = view.selection.records.clone();
-        let drawing = view.drawing_of(run, index, records, usize::MAX);
+        let drawing = view.drawing_of(source, records, usize::MAX);
         let (mut collector, first_bands) = Collector::collect(&drawing, view);
         let old_count = self.fix_old_items(&mut collector.items);
 
         let items = &mut collector.items;
         for i in old_count..items.len() {
             let wait_us = items[i].at_us.saturating_sub(items[i - 1].at_us);
-            let px = Density::at(index, items[i].id).gap_px(wait_us as f64) as f32;
+            let px = Density::at(source.times(), items[i].id).gap_px(wait_us as f64) as f32;
             items[i].interval = Interval::Elastic { px, stretch: 0.0 };
         }
         collector.link_arrows();
@@ -251,18 +229,12 @@ impl Timeline {
 
     /// The placed scale, extended to the end of the run. `heartbeats_px` is the room for the latest
     /// heartbeats, or `None` if they are not shown.
-    fn with_tail(
-        &self,
-        run: &Run,
-        index: &DiagramIndex,
-        heartbeats_px: Option<f64>,
-    ) -> (AxisScale, Background) {
-        let trace = run.trace();
+    fn with_tail(&self, times: Times, heartbeats_px: Option<f64>) -> (AxisScale, Background) {
         let start = self.last_knot();
-        let end_us = run.scenario().until_us.max(trace.last_us()) as f64;
-        let density = Density::at(index, trace.len());
+        let end_us = times.end_us().max(times.last_us()) as f64;
+        let density = Density::at(times, times.record_count());
         let knot = |us: f64, px: f64| Knot {
-            units: index.units_at(Axis::Story, trace, us),
+            units: times.units_at(Axis::Story, us),
             us,
             px: start.px + px as f32,
         };
@@ -270,9 +242,8 @@ impl Timeline {
         let mut scale = self.placed.clone();
         let mut background = Background::Skipped;
         let mut tail_px = density.gap_px(end_us - start.us);
-        let last_message = trace.message_count().checked_sub(1);
         if let Some(room_px) = heartbeats_px
-            && last_message.is_some_and(|id| trace.message(id).sent_us as f64 > start.us)
+            && times.last_send_us().is_some_and(|us| us as f64 > start.us)
         {
             let px_per_us = TAIL_SCALE * density.delay_px / density.delay_us;
 

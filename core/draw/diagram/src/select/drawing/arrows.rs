@@ -1,11 +1,12 @@
 //! Finds the arrows of a drawing: which messages and frames have ended, and on which lanes.
 
 use super::{Drawing, Transmission};
-use crate::index::message_kinds::LINK_LAYER;
+use crate::index::causes::trigger_of;
+use crate::index::message_kinds::{LINK_LAYER, kind_of_message};
 use crate::index::{Arrow, arrow_ending_at};
 use lightcone_base::sort::set_of;
-use lightcone_trace::hints::{Hue, MessageHint, Stroke};
-use lightcone_trace::{NONE, NodeId, RecordId};
+use lightcone_trace::hints::{BandShape, Hue, MessageHint, Stroke};
+use lightcone_trace::{DropReason, MessageId, NONE, NodeId, RecordId, RecordKind, drop_reason};
 use std::rc::Rc;
 
 impl Drawing<'_> {
@@ -85,12 +86,58 @@ impl Drawing<'_> {
 
     /// Whether a link-layer frame is drawn. Pinned frames and evidence always are.
     fn shows_frame(&self, arrow: Arrow) -> bool {
-        let is_evidence = self.pointer.evidence.contains(&arrow.message)
-            && self.trace.message(arrow.message).send == arrow.origin;
-        is_evidence
+        self.is_evidence(arrow.message, arrow.origin)
             || self.is_pinned(arrow.end)
             || self.is_shown_event(arrow.origin)
             || !self.selection.hidden.contains(&LINK_LAYER)
+    }
+
+    /// Whether an arrow explains something. Retransmissions do not, since there can be any number
+    /// of them.
+    pub(crate) fn is_evidence(&self, message: MessageId, origin: RecordId) -> bool {
+        self.pointer.evidence.contains(&message) && self.trace.message(message).send == origin
+    }
+
+    pub(crate) fn is_delayed(&self, message: MessageId, copy: u16) -> bool {
+        self.index.delayed().contains(&(message, copy))
+    }
+
+    /// Labels of one kind get the same wording. `link` says that the arrow is a link-layer frame.
+    pub(crate) fn kind_of_arrow(&self, message: MessageId, link: bool) -> &'static str {
+        kind_of_message(self.run, Some(message), link || message == NONE)
+    }
+
+    /// Why a message is lost. `None` if it is received.
+    pub(crate) fn loss_of(&self, drawn: &Transmission) -> Option<DropReason> {
+        let end = self.trace.record(drawn.arrow.end);
+        (end.kind == RecordKind::Drop).then(|| drop_reason(end))
+    }
+
+    /// Whether an arrow's start sends no other message.
+    pub(crate) fn is_unicast(&self, drawn: &Transmission) -> bool {
+        self.trace.record(drawn.start).sent_messages().len() == 1
+    }
+
+    /// Whether a send reacts to a message.
+    pub(crate) fn is_reaction(&self, send: RecordId) -> bool {
+        trigger_of(self.trace, send).is_some()
+    }
+
+    /// Whether a request reaches a bus during another's transaction, whose box does not describe it.
+    pub(crate) fn ends_in_foreign_box(&self, drawn: &Transmission) -> bool {
+        let end = drawn.arrow.end;
+        let starts = self.bands_among(drawn.lanes[1], &(end..end + 1));
+        let earlier = starts.first().filter(|start| start.record < end);
+        let band = earlier.and_then(|start| start.band.as_deref());
+        band.is_some_and(|band| band.shape == BandShape::Solid)
+            && !drawn.arrow.link
+            && !self.answers_receiver(drawn)
+    }
+
+    fn answers_receiver(&self, drawn: &Transmission) -> bool {
+        let trigger = trigger_of(self.trace, drawn.arrow.origin);
+        let question = trigger.map(|id| self.trace.message(self.trace.record(id).message));
+        question.is_some_and(|question| question.from == self.trace.record(drawn.arrow.end).node)
     }
 
     fn receiver_of(&self, arrow: Arrow) -> Option<NodeId> {

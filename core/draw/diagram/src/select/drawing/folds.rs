@@ -74,6 +74,11 @@ impl Drawing<'_> {
         found
     }
 
+    /// The first record of the fold that a record lies in.
+    pub(crate) fn start_of_fold(&self, id: RecordId) -> Option<RecordId> {
+        Some(self.plan?.fold_at(id)?.first)
+    }
+
     /// The folded messages among the drawing's records.
     pub(crate) fn folded_messages(&self) -> BTreeMap<MessageId, &'static str> {
         let records = self.records.clone().map(|id| self.trace.record(id));

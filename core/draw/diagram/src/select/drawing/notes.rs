@@ -4,7 +4,7 @@ use super::{Drawing, Mark, Transmission};
 use crate::index::Arrow;
 use crate::index::message_kinds::label_wordings;
 use crate::select::values::Values;
-use lightcone_trace::hints::MessageHint;
+use lightcone_trace::hints::{MessageHint, RunHints};
 use lightcone_trace::{MessageId, RecordId};
 
 /// A remark names only the outer two of more clock entries than this.
@@ -51,10 +51,8 @@ impl Drawing<'_> {
 
     /// Whether a mark's note is a value that a step rests on.
     pub(crate) fn has_value(&self, mark: &Mark) -> bool {
-        let is_named = |values: &Values| {
-            let mut records = mark.shared.iter().chain([&mark.id]);
-            records.any(|id| values.at_events.contains_key(id))
-        };
+        let is_named =
+            |values: &Values| mark.records().any(|id| values.at_events.contains_key(&id));
         self.selection.values().is_some_and(is_named)
     }
 
@@ -84,18 +82,36 @@ impl Drawing<'_> {
         vec![self.words.label(&label)]
     }
 
-    /// The lit records, except those that only lead up to a violation. A violation cites the
-    /// offending one last.
-    pub(crate) fn offending_records(&self) -> Vec<RecordId> {
-        let violations = self.run.violations();
-        let mut offending = self.selection.lit.clone();
-        offending.retain(|id| {
-            let is_last = violations
-                .iter()
-                .any(|found| found.events.last() == Some(id));
-            is_last || !violations.iter().any(|found| found.events.contains(id))
-        });
-        offending
+    /// The wording of an arrow that is worth its room, in the user's words.
+    pub(crate) fn usual_wording(&self, drawn: &Transmission) -> Option<String> {
+        let original = match &drawn.hint.wordings {
+            _ if self.value_on(drawn.arrow.message).is_some() => {
+                return self.wordings_of(drawn).pop();
+            }
+            Some(wordings) => wordings.get(wordings.len() / 2)?.clone(),
+            None => self.run.display_message_label(drawn.arrow.message),
+        };
+        Some(self.words.apply(&original))
+    }
+
+    /// What the lab calls its chips, strokes and bands.
+    pub(crate) fn symbol_meanings(&self) -> &RunHints {
+        &self.index.hints.run
+    }
+
+    /// Whether a faint arrow means what [`Self::symbol_meanings`] says.
+    pub(crate) fn explains_faint_arrows(&self) -> bool {
+        self.index.hints.is_from_lab()
+    }
+
+    /// Whether the user has named an event.
+    pub(crate) fn is_named(&self, id: RecordId) -> bool {
+        self.run.event_name(id).is_some()
+    }
+
+    /// Whether the user or a caption has named any event.
+    pub(crate) fn has_names(&self) -> bool {
+        self.run.has_event_names() || !self.selection.named.is_empty()
     }
 
     /// Gives the text of each letter that a chip or an arrow has.

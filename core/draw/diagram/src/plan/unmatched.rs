@@ -2,9 +2,9 @@
 
 use crate::index::DiagramIndex;
 use crate::index::axis::Axis;
-use crate::layout::axis::lay_out;
 use crate::layout::legend::add_footer_in_words;
 use crate::layout::view::DiagramView;
+use crate::plan::entry::lay_out;
 use crate::select::choices::Choices;
 use crate::select::selection::Selection;
 use crate::select::words::{PhraseLog, Words};
