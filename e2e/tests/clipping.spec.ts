@@ -152,7 +152,7 @@ sweep('raft-lock, with held messages', async (page) => {
   await choose(page, 'Tools', 'Script');
   await scriptText(page).fill('lab raft-lock\nhold\n');
   for (const server of ['S2', 'S4']) await choose(page, 'Timeout', new RegExp(`^${server}: election`));
-  await button(page, 'Deliver RequestVote from S2 to S1').click();
+  await button(page, 'Deliver RequestVote S2 → S1').click();
   await checkSizes(page, 'two candidates');
 });
 

@@ -44,14 +44,14 @@ test('held messages are delivered and lost by pointer and by keyboard', { tag: '
   await scriptText(page).fill('lab raft-lock\nset servers=3\nhold\n');
   await showSection(page, 'Delays and failures');
   await choose(page, 'Timeout', 'S2: election timer');
-  const deliver = button(page, 'Deliver RequestVote from S2 to S1');
+  const deliver = button(page, 'Deliver RequestVote S2 → S1');
   await (isSmall(page) ? deliver.tap() : deliver.click());
-  await expect(button(page, 'Deliver Vote from S1 to S2')).toBeVisible();
+  await expect(button(page, 'Deliver Vote S1 → S2')).toBeVisible();
   await clean(page, 'held messages');
-  await button(page, 'Deliver RequestVote from S2 to S3').focus();
+  await button(page, 'Deliver RequestVote S2 → S3').focus();
   await frames(page);
   await page.keyboard.press('Tab');
-  await expect(button(page, 'Lose RequestVote from S2 to S3')).toBeFocused();
+  await expect(button(page, 'Lose RequestVote S2 → S3')).toBeFocused();
   await page.keyboard.press('Enter');
   await expect(page.getByRole('group', { name: 'In transit' }).getByRole('listitem')).toHaveCount(1);
   expect((await records(page, 'receive')).map((record) => record.node)).toEqual(['S1']);

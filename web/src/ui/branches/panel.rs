@@ -60,6 +60,7 @@ fn render_branch_row(
     } else {
         "Open this branch at the current time"
     };
+    let open_word = if current { "Current" } else { "Open" };
     let compare_title = if current {
         "This is the current branch."
     } else {
@@ -100,9 +101,9 @@ fn render_branch_row(
                     onclick={command(BranchCommand::Enter(id))}
                     disabled={current}
                     title={open_title}
-                    aria-label={format!("Open {name}")}
+                    aria-label={format!("{open_word} {name}")}
                 >
-                    { if current { "Current" } else { "Open" } }
+                    { open_word }
                 </button>
                 <button
                     onclick={command(BranchCommand::Compare(if compared {

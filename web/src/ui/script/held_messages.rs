@@ -8,7 +8,7 @@ use lightcone_diagram::scene::Scene;
 use lightcone_engine::MessageInTransit;
 use lightcone_model::Model;
 use lightcone_model::page::command::Command;
-use lightcone_model::session::{HeldMessage, Session, held_messages_to, message_route};
+use lightcone_model::session::{HeldMessage, Session, held_messages_to};
 use lightcone_script::MessageFate;
 use web_sys::Element;
 use yew::prelude::*;
@@ -151,8 +151,9 @@ fn render_message(
     on_decide: &Callback<Command>,
 ) -> Html {
     let message = held.message;
-    let route = message_route(s.run(), held.message.id);
     let [from, to] = [message.from, message.to].map(|node| s.document.process_name(node));
+    // A button's name has its visible words, so that speech input finds it.
+    let route = format!("{from} → {to}");
     let title = held
         .obstacle
         .clone()
@@ -187,7 +188,7 @@ fn render_message(
             >
                 <b>{ &held.label }</b>
                 { " " }
-                <span>{ format!("{from} → {to}") }</span>
+                <span>{ &route }</span>
             </button>
             <button
                 aria-label={format!("Lose {} {route}", held.label)}

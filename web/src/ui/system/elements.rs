@@ -65,7 +65,6 @@ pub(super) fn render_card(index: usize, card: &DrawnCard, process: &ProcessFrame
             tabindex="0"
             role="button"
             aria-haspopup="menu"
-            aria-label={card.description.clone()}
             data-node={process.name.clone()}
             data-index={index.to_string()}
         >
@@ -109,6 +108,13 @@ pub(super) fn render_message(
         };
     }
 
+    // A button's name has its visible words, so that speech input finds it.
+    let name = match message.text() {
+        Some(text) if !flight.description.contains(text) => {
+            format!("{text}: {}", flight.description)
+        }
+        _ => flight.description.clone(),
+    };
     let (width, height) = message.size();
     let [width, height] = [width, height].map(|length| (length + 8.0).max(TARGET_MIN_PX));
     html! {
@@ -118,7 +124,7 @@ pub(super) fn render_message(
             tabindex={if is_tab_stop { "0" } else { "-1" }}
             role="button"
             aria-haspopup="menu"
-            aria-label={flight.description.clone()}
+            aria-label={name}
             data-message={flight.key.message.to_string()}
             data-copy={flight.key.copy.to_string()}
         >
