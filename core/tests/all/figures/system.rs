@@ -260,8 +260,7 @@ fn a_card_loses_its_rows_and_then_its_state_as_the_room_shrinks() {
     assert_eq!(leader((880.0, 560.0)), "S2 Leader term 1 log 1 1 1 1");
     assert_eq!(leader(PANE), "S2 Leader term 1");
     assert_eq!(leader((230.0, 110.0)), "S2");
-    // The logs beside the cards take some of the room.
-    assert!(paint(&run, &index, PROJECTOR).font_px >= 18.0);
+    assert!(paint(&run, &index, PROJECTOR).font_px >= 20.0);
 }
 
 fn wall_of(picture: &Picture) -> Option<&[Point]> {

@@ -30,6 +30,8 @@ const LEGEND_ROOM_MIN_PX: f32 = 260.0;
 
 /// A narrower picture keeps the logs on the cards.
 const LOGS_ROOM_MIN_PX: f32 = 900.0;
+/// Logs stand beside the cards only on a stage, where the back row has to read type of this size.
+const STAGE_FONT_PX: f32 = 20.0;
 
 #[derive(Clone, Debug, PartialEq)]
 struct Member {
@@ -121,8 +123,15 @@ impl Brief {
             has_logs: false,
             ..self.clone()
         };
-        let with_logs = self.has_logs.then(|| self.most_detailed(self.font_min_px));
-        let with_logs = with_logs.flatten().filter(Layout::has_rows_on_ring);
+        let with_rows = |font_min_px| {
+            self.most_detailed(font_min_px)
+                .filter(Layout::has_rows_on_ring)
+        };
+        let fonts = [self.font_min_px.max(STAGE_FONT_PX), self.font_min_px];
+        let with_logs = self
+            .has_logs
+            .then(|| fonts.into_iter().find_map(with_rows))
+            .flatten();
         let wanted = with_logs.or_else(|| without_logs.most_detailed(self.font_min_px));
         let mut layout = match wanted {
             None if self.font_min_px > FONT_MIN_PX => without_logs.most_detailed(FONT_MIN_PX),
