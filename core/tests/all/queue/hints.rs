@@ -63,12 +63,17 @@ fn only_the_lasting_owner_of_a_single_queue_has_that_role() {
 }
 
 #[test]
-fn a_track_follows_one_queue() {
-    // A status ends at the input, one record before the broker notes that it serves the queue.
+fn a_queue_and_a_role_each_have_a_track() {
     assert_eq!(
         bands("owner-crash-before", 1, "orders"),
-        "- | tea: ready | - | Catching up | - | Owns orders"
+        "- | tea: ready | -"
     );
+    // A status ends at the input, one record before the broker notes that it serves the queue.
+    assert_eq!(
+        bands("ring-join", 2, ""),
+        "Not in the ring | Joining | Replica | Owns mail"
+    );
+    assert_eq!(bands("take-over", 1, ""), "Owns orders");
 }
 
 #[test]

@@ -251,7 +251,8 @@ impl Narrator<Queue> for QueueNarrator {
         let producers = (0..self.jobs.len()).filter(|&job| self.operation(cx, job).0 == "produce");
         let bodies = producers.map(|job| self.body(cx, job));
         let texts = bodies.map(|body| (quote_body(&body), wording::quote_whole(&body)));
-        Some(self.with_bodies(cx, &restore_texts(explanation, texts)))
+        let text = self.with_bodies(cx, &restore_texts(explanation, texts));
+        Some(wording::with_receipt_numbers(cx.ctx, &text))
     }
 
     fn request_purpose(&self, cx: &Cx<'_>, request: &RequestAction) -> Option<String> {

@@ -1,5 +1,5 @@
 //! Hints for the diagram: a broker has a track for each queue, whose band follows the message that
-//! it has handled last.
+//! it has handled last. Its role has a track of its own, once the lane's heading cannot give it.
 
 mod plumbing;
 
@@ -9,7 +9,7 @@ use crate::protocol::note::{DeliveryState, MoveReason, RequestResult};
 use crate::protocol::{
     BrokerReply, ClientRequest, Ctx, Id, Message, MessagePhase, Note, Queue, StoredMessage,
 };
-use lightcone_base::format::{capitalised, pluralize};
+use lightcone_base::format::capitalised;
 use lightcone_base::json::Payload;
 use lightcone_lab_common::user_text::{CELL_CHARS_MAX, ShortTexts, diagram_name};
 use lightcone_protocol::SummaryHint;
@@ -26,6 +26,8 @@ type Cx<'a> = HintContext<'a, Queue>;
 /// With more queues, a broker has one band, which names up to the second number of them.
 const TRACKED_QUEUES_MAX: usize = 3;
 const NAMED_QUEUES_MAX: usize = 6;
+/// The subject of the track for a role. No queue has this name, and it sorts before all of theirs.
+const ROLE: &str = "";
 
 #[derive(Clone, Default)]
 pub(crate) struct Hints {
@@ -39,6 +41,8 @@ pub(crate) struct Hints {
     owners: BTreeMap<Rc<str>, NodeId>,
     /// The message that each consumer received last.
     received: BTreeMap<NodeId, Id>,
+    /// The brokers whose roles the current record may change.
+    changed_roles: Vec<NodeId>,
     has_owner_changed: bool,
     roles: Roles,
     plumbing: plumbing::Plumbing,
@@ -49,10 +53,50 @@ pub(crate) struct Hints {
 #[derive(Clone, Default)]
 struct BrokerLane {
     tracks: BTreeMap<Rc<str>, Track>,
-    /// A band such as "Joining", which covers all tracks.
+    /// A band such as "Joining", which takes the place of its role.
     status: Option<BandHint>,
-    /// The status with which the broker has started, until it changes.
-    initial_status: Option<BandHint>,
+    /// The status with which it has started, or else its first role.
+    initial_role: Option<BandHint>,
+    has_role_track: bool,
+}
+
+impl BrokerLane {
+    fn role_band(&self) -> Option<BandHint> {
+        let owned = self.tracks.iter().filter(|(_, track)| track.is_owner);
+        let owned = Vec::from_iter(owned.map(|(queue, _)| queue));
+        let has_copies = self.tracks.values().any(|track| !track.copies.is_empty());
+        match &self.status {
+            Some(status) => Some(status.clone()),
+            None if owned.is_empty() => has_copies.then(replica_band),
+            None => Some(owner_band(&owned)),
+        }
+    }
+
+    fn message_band(&self, queue: &str) -> Option<BandHint> {
+        let track = self.tracks.get(queue).filter(|track| track.is_owner)?;
+        track.message_band.clone()
+    }
+}
+
+fn owner_band(queues: &[&Rc<str>]) -> BandHint {
+    let mut wordings = Vec::new();
+    if queues.len() <= NAMED_QUEUES_MAX {
+        let names = queues.iter().map(|queue| diagram_name(queue));
+        wordings.push(format!("Owns {}", join_with_and(names)));
+    }
+    if queues.len() > 1 {
+        wordings.push(format!("Owns {} queues", queues.len()));
+    }
+    wordings.push("Owner".into());
+    BandHint {
+        wordings,
+        hue: Hue::Teal,
+        ..BandHint::default()
+    }
+}
+
+fn replica_band() -> BandHint {
+    BandHint::new(Hue::Grey, &["Replica"])
 }
 
 #[derive(Clone, Default)]
@@ -303,16 +347,9 @@ impl Hints {
             return false;
         }
         if cx.record.kind == RecordKind::Boot {
-            lane.initial_status.clone_from(&status);
+            lane.initial_role.clone_from(&status);
         }
         lane.status = status;
-        // Tracks that are added later replace the lane's band, so the status needs one now.
-        if let Some(queue) = self.owners.keys().next()
-            && lane.tracks.is_empty()
-            && lane.status.is_some()
-        {
-            lane.tracks.insert(Rc::clone(queue), Track::default());
-        }
         lane.tracks
             .values_mut()
             .for_each(|track| track.is_owner &= !is_crash);
@@ -320,59 +357,42 @@ impl Hints {
         true
     }
 
-    /// A broker's band where it has no tracks: what it owns, once there are several queues.
+    /// A broker's band where it has no tracks: its role, or a message's state while there is one queue.
     fn lane_band(&self, cx: &Cx<'_>) -> Option<BandHint> {
         let lane = self.brokers.get(&cx.record.node)?;
         if cx.record.kind == RecordKind::Crash {
             return None;
         }
-        if self.owners.len() < 2 || lane.status.is_some() {
-            return self.track_band(cx, self.changed_queues.last().map_or("", |queue| queue));
+        if self.owners.len() > 1 || lane.status.is_some() {
+            return lane.role_band();
         }
-        let owned = || {
-            lane.tracks
-                .iter()
-                .filter(|(_, track)| track.is_owner)
-                .map(|(queue, _)| queue)
+        let role = || {
+            lane.role_band()
+                .filter(|_| matches!(self.roles, Roles::Withdrawn))
         };
-        let count = Some(owned().count()).filter(|count| *count > 0)?;
-        let names = (count <= NAMED_QUEUES_MAX).then(|| {
-            format!(
-                "Owns {}",
-                join_with_and(owned().map(|queue| diagram_name(queue)))
-            )
-        });
-        let counted = [
-            format!("Owns {}", pluralize(count as u64, "queue", "queues")),
-            "Owner".into(),
-        ];
-        Some(BandHint {
-            wordings: names.into_iter().chain(counted).collect(),
-            hue: Hue::Teal,
-            ..BandHint::default()
-        })
+        lane.message_band(self.changed_queues.last()?).or_else(role)
     }
 
-    fn track_band(&self, cx: &Cx<'_>, queue: &str) -> Option<BandHint> {
-        let lane = self.brokers.get(&cx.record.node)?;
-        if cx.record.kind == RecordKind::Crash {
-            return None;
+    /// A broker gets the track once it has a status, or its heading no longer gives its role.
+    fn add_role_tracks(&mut self, hints: &mut Vec<TrackHint>) {
+        for node in &self.changed_roles {
+            let Some(lane) = self.brokers.get_mut(node) else {
+                continue;
+            };
+            let role = lane.role_band();
+            let has_role = role.is_some() || lane.initial_role.is_some();
+            lane.has_role_track |=
+                lane.status.is_some() || (has_role && matches!(self.roles, Roles::Withdrawn));
+            if lane.has_role_track {
+                let owner = TrackOwner::Process(*node);
+                hints.push(TrackHint::Declare(
+                    owner,
+                    ROLE.into(),
+                    lane.initial_role.clone(),
+                ));
+                hints.push(TrackHint::Band(owner, ROLE.into(), role));
+            }
         }
-        let Some(track) = lane.tracks.get(queue) else {
-            return lane.status.clone();
-        };
-        if lane.status.is_some() {
-            return lane.status.clone();
-        }
-
-        // While the headings of the lanes give the roles, a band would only repeat them.
-        let has_roles = !matches!(self.roles, Roles::Withdrawn);
-        if track.is_owner {
-            let owns = format!("Owns {}", diagram_name(queue));
-            let idle = (!has_roles).then(|| BandHint::new(Hue::Teal, &[&owns, "Owner"]));
-            return track.message_band.clone().or(idle);
-        }
-        (!has_roles && !track.copies.is_empty()).then(|| BandHint::new(Hue::Grey, &["Replica"]))
     }
 
     fn band(&self, cx: &Cx<'_>, band: Option<Band>) -> Option<BandHint> {
@@ -415,12 +435,17 @@ impl Hints {
             self.roles = Roles::Assigned {
                 replicas: request.replicas.clone(),
             };
-            if has_replicas {
-                for &replica in &request.replicas {
-                    hints.push(Hint::Role(replica, "replica"));
+            let mut assign = |node: NodeId, role: &'static str, band: BandHint| {
+                hints.push(Hint::Role(node, role));
+                let lane = self.brokers.entry(node).or_default();
+                lane.initial_role.get_or_insert(band);
+            };
+            assign(owner, "owner", owner_band(&[request.request.queue()]));
+            for &replica in &request.replicas {
+                if has_replicas && replica != owner {
+                    assign(replica, "replica", replica_band());
                 }
             }
-            hints.push(Hint::Role(owner, "owner"));
         }
 
         // Withdraw the roles for good once they may no longer describe the brokers.
@@ -448,6 +473,7 @@ impl Hints {
             || self.brokers.range(brokers.clone()).any(has_other_role)
         {
             self.roles = Roles::Withdrawn;
+            self.changed_roles.extend(brokers.clone());
             hints.extend(brokers.map(|broker| Hint::Role(broker, "broker")));
         }
     }
@@ -468,6 +494,7 @@ impl DiagramHints<Queue> for Hints {
     fn observe(&mut self, cx: &Cx<'_>, hints: &mut Vec<Hint>) {
         self.summary_hints.clear();
         self.changed_queues.clear();
+        self.changed_roles.clear();
         let node = cx.record.node;
         if let Some(Message::Answer {
             answer: BrokerReply::Delivered { item, .. },
@@ -523,6 +550,7 @@ impl DiagramHints<Queue> for Hints {
                 || matches!(cx.record.kind, RecordKind::Crash | RecordKind::Restart);
             if may_change && self.update_status(cx) || !self.changed_queues.is_empty() {
                 hints.push(Hint::Band(node, self.lane_band(cx)));
+                self.changed_roles.push(node);
             }
         } else if cx.changes_band {
             hints.push(Hint::Band(node, self.band(cx, cx.band)));
@@ -538,19 +566,11 @@ impl DiagramHints<Queue> for Hints {
         if self.owners.len() > TRACKED_QUEUES_MAX {
             return hints.push(TrackHint::Withdraw);
         }
-        let lane = self.brokers.entry(node).or_default();
-        let initial = if lane.initial_status == lane.status {
-            lane.initial_status.clone()
-        } else {
-            lane.initial_status.take()
-        };
+        self.add_role_tracks(hints);
         for queue in &self.changed_queues {
-            hints.push(TrackHint::Declare(owner, Rc::clone(queue), initial.clone()));
-            hints.push(TrackHint::Band(
-                owner,
-                Rc::clone(queue),
-                self.track_band(cx, queue),
-            ));
+            let band = self.brokers[&node].message_band(queue);
+            hints.push(TrackHint::Declare(owner, Rc::clone(queue), None));
+            hints.push(TrackHint::Band(owner, Rc::clone(queue), band));
         }
         hints.extend(queue_of(cx).cloned().map(TrackHint::Subject));
     }

@@ -5,6 +5,7 @@ use super::RunRow;
 use crate::layout::painter::{BandSpan, Font, MarkSpot, SMALL_FONT};
 use crate::scene::theme::ColourRole;
 use crate::scene::{Rect, Shape};
+use crate::select::drawing::BandStart;
 use lightcone_trace::RecordId;
 use lightcone_trace::hints::{BandHint, BandShape, Hue};
 use std::sync::Arc;
@@ -71,6 +72,10 @@ impl RunRow<'_> {
                 hint: self.drawing.words.band(hint),
                 is_darker: false,
             };
+            // A crash or a pause covers all tracks of a process, and is named on the first.
+            if hint.shape == BandShape::Dashed && self.repeats_track_above(lane, start) {
+                Arc::make_mut(&mut span.hint).wordings.clear();
+            }
             if to - left >= 1.5 {
                 // Idle bands in a row alternate their shades, so that they can be told apart.
                 let is_idle = hint.hue == Hue::Grey;
@@ -88,6 +93,13 @@ impl RunRow<'_> {
                 self.bands.push(span);
             }
         }
+    }
+
+    fn repeats_track_above(&self, lane: usize, start: &BandStart) -> bool {
+        let is_same =
+            |above: &BandStart| (above.record, &above.band) == (start.record, &start.band);
+        self.drawing.lanes.all[lane].is_continuation
+            && self.drawing.bands(lane - 1).iter().any(is_same)
     }
 
     /// Where the band that has not ended stops, if not at the edge. A transaction in progress, and

@@ -167,28 +167,34 @@ impl Columns {
 
     fn add_headings(&mut self, lanes: &[Lane]) {
         let mut names = Vec::new();
+        // Each with whether it is a role.
         let mut subtitles = Vec::new();
         for (position, lane) in lanes.iter().enumerate() {
             let x = self.xs[position];
+            let later_tracks = lanes[position + 1..]
+                .iter()
+                .take_while(|lane| lane.is_continuation);
+            let last = position + later_tracks.count();
             let track_label = lane.track.as_ref().map_or("", |track| &track.label);
             if !track_label.is_empty() {
-                subtitles.push((None, x, track_label));
-            } else if !lane.is_continuation && !lane.subtitle.is_empty() {
-                subtitles.push((None, x, lane.subtitle.as_str()));
+                subtitles.push(((None, x, track_label), false));
+            } else if !lane.is_continuation && last == position && !lane.subtitle.is_empty() {
+                subtitles.push(((None, x, lane.subtitle.as_str()), true));
             }
             if !lane.is_continuation {
-                let tracks = lanes[position + 1..].iter();
-                let last = position + tracks.take_while(|lane| lane.is_continuation).count();
                 let middle = f32::midpoint(x, self.xs[last]);
                 names.push((Some(position), middle, lane.name.as_str()));
             }
         }
         self.add_heading_rows(&names, NAME_FONT);
-        // Tracks need their labels. Roles are optional, so write them only if they fit in one row.
-        let has_tracks = lanes.iter().any(|lane| lane.track.is_some());
-        if has_tracks || rows_needed(&subtitles, Font::MUTED) == 1 {
-            self.add_heading_rows(&subtitles, Font::MUTED);
+
+        // Tracks need their labels. Roles are optional, so write them only if all fit in one row.
+        let mut titles = Vec::from_iter(subtitles.iter().map(|(title, _)| *title));
+        if rows_needed(&titles, Font::MUTED) > 1 {
+            let labels = subtitles.iter().filter(|(_, is_role)| !is_role);
+            titles = labels.map(|(title, _)| *title).collect();
         }
+        self.add_heading_rows(&titles, Font::MUTED);
         self.top += 6.0;
     }
 

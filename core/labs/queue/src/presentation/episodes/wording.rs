@@ -3,10 +3,10 @@
 use super::facts::{Entry, Fact, JobFacts, JobId, Progress, RedeliveryCause};
 use super::requests::awaits_replicas;
 use super::{Cx, QueueNarrator};
-use crate::presentation::labels::body_text;
+use crate::presentation::labels::{body_text, receipt_text};
 use crate::protocol::note::{MoveReason, ReplyNote, RequestResult};
-use crate::protocol::{BrokerReply, ClientRequest, ControlKind, Id, Message, Note, Receipt};
-use lightcone_base::format::{capitalised, identifier_to_words};
+use crate::protocol::{BrokerReply, ClientRequest, ControlKind, Ctx, Id, Message, Note, Receipt};
+use lightcone_base::format::{capitalised, identifier_to_words, replace_words};
 use lightcone_base::json::{Payload, millis_text};
 use lightcone_lab_common::user_text::{abbreviate, whole, whole_name};
 use lightcone_protocol::episodes::{
@@ -566,4 +566,28 @@ impl JobWriter<'_> {
             ControlKind::Redrive => ("move", format!("{dead_letters} back to the queue")),
         }
     }
+}
+
+/// A text with the numbers that arrows give to receipts, in place of ids such as `b1-2`.
+pub(super) fn with_receipt_numbers(ctx: &Ctx, text: &str) -> String {
+    let receipt_of = |word: &str| {
+        let n = word.rsplit_once('-')?.1.parse().ok()?;
+        let brokers = 0..ctx.setup.brokers.count() as NodeId;
+        let mut receipts = brokers.map(|broker| Receipt { broker, n });
+        receipts.find(|&receipt| receipt_text(ctx, receipt) == word)
+    };
+    let words = text.split(|c: char| !c.is_alphanumeric() && c != '-');
+    let receipts = Vec::from_iter(words.filter_map(|word| Some((word, receipt_of(word)?))));
+    // Each broker counts its own receipts.
+    let has_one_broker = receipts
+        .array_windows()
+        .all(|[(_, a), (_, b)]| a.broker == b.broker);
+    let numbers = receipts.iter().map(|(word, receipt)| match has_one_broker {
+        true => (format!("receipt {word}"), format!("receipt {}", receipt.n)),
+        false => (
+            format!("receipt {word}"),
+            format!("receipt {} of {}", receipt.n, ctx.name(receipt.broker)),
+        ),
+    });
+    replace_words(text, &Vec::from_iter(numbers))
 }
