@@ -31,21 +31,6 @@ fn sender(cx: &Cx<'_>) -> Option<NodeId> {
     (input.kind == RecordKind::Receive).then(|| trace.message(input.message).from)
 }
 
-/// The change of members that a leader has just appended.
-fn describe_own_change(cx: &Cx<'_>) -> Option<String> {
-    let Note::Saved(saved) = cx.note()? else {
-        return None;
-    };
-    let mut entries = saved.entries.iter().enumerate().rev();
-    entries.find_map(|(offset, entry)| match &*entry.command {
-        Command::Configure(config) if !config.is_joint() => {
-            let index = saved.from + offset as Index;
-            Some(format!("Entry {index}: {}", config.describe(cx.ctx)))
-        }
-        _ => None,
-    })
-}
-
 impl Logs {
     /// Returns a callout if the record overwrites entries, leaves a log at odds with the leader's,
     /// judges a candidate whose log is behind, or restarts in an earlier term.
@@ -113,12 +98,9 @@ impl Logs {
         if !after.starts_with(before) {
             return Some(format!("Log {} → {new}", format_terms(before)));
         }
-        match cx.trigger() {
-            Some((_, Message::AppendEntries { .. })) => {}
-            // The commit that leads to a further change has a callout of its own.
-            Some(_) => return None,
-            None => return describe_own_change(cx),
-        }
+        let (_, Message::AppendEntries { .. }) = cx.trigger()? else {
+            return None;
+        };
         let leaders = self.terms.get(&sender(cx)?)?;
         let differs = after.iter().zip(leaders).any(|(own, other)| own != other);
         differs.then(|| format!("Log {new} ≠ {}", format_terms(leaders)))

@@ -1,12 +1,13 @@
-//! The values that decide votes and appends, for the diagram.
+//! The values that decide votes, appends and changes of voters, for the diagram.
 
 use super::Writer;
 use crate::presentation::episodes::elections::Campaign;
 use crate::presentation::episodes::{Fact, note_at};
 use crate::protocol::log::LogEnd;
-use crate::protocol::{Message, Note, VoteReason};
+use crate::protocol::{Command, Message, Note, VoteReason};
 use lightcone_protocol::episodes::{EpisodeId, NamedValue};
 use lightcone_trace::RecordId;
+use lightcone_trace::causality::step_input;
 
 fn log_end(end: LogEnd) -> String {
     match end.index {
@@ -29,6 +30,7 @@ impl Writer<'_, '_> {
                 won.map_or(Vec::new(), |campaign| self.compared_logs(campaign, id))
             }
             (Fact::Defeat(_, campaign), _) => self.compared_logs(campaign, id),
+            (Fact::ServerRequest, _) => Vec::from_iter(self.appended_voters(id)),
             (&Fact::Conflict { index, term, .. }, _) => {
                 let reply = self.at(id);
                 let append = self.at(reply.cause);
@@ -44,6 +46,25 @@ impl Writer<'_, '_> {
             }
             _ => Vec::new(),
         }
+    }
+
+    /// The configuration that a leader appends at once when it gets a request.
+    fn appended_voters(&self, request: RecordId) -> Option<NamedValue> {
+        let trace = self.cx.history.trace;
+        let effects =
+            (request + 1..trace.len()).take_while(|&id| step_input(trace, id) == Some(request));
+        let saved = effects.filter_map(|id| match note_at(self.cx, id)? {
+            Note::Saved(saved) => Some(saved),
+            _ => None,
+        });
+        let mut entries = saved.flat_map(|saved| saved.entries.iter());
+        entries.find_map(|entry| match &*entry.command {
+            // Learners decide nothing.
+            Command::Configure(config) if config.learners == 0 => {
+                Some(NamedValue::AtEvent(request, config.describe(self.cx.ctx)))
+            }
+            _ => None,
+        })
     }
 
     /// The ends of the candidate's log, and of each newer one that has cost it a vote by a record.
