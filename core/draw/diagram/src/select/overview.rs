@@ -102,6 +102,8 @@ pub(crate) struct PlanRequest<'a> {
     pub(crate) open: &'a [usize],
     /// How a step is drawn that is neither open nor a repetition.
     pub(crate) closed_detail: StepDetail,
+    /// Whether the first step only sets the stage.
+    pub(crate) folds_opening: bool,
     pub(crate) has_clocks: bool,
     /// Records that are drawn in any case.
     pub(crate) pinned: &'a [RecordId],
@@ -115,6 +117,7 @@ impl OverviewPlan {
             story,
             open,
             closed_detail,
+            folds_opening,
             has_clocks,
             pinned,
             untold,
@@ -123,7 +126,7 @@ impl OverviewPlan {
             let is_open = open.contains(&i);
             let detail = match is_open {
                 true => open_detail(story, step),
-                false if step.is_folded => StepDetail::Folded,
+                false if step.is_folded || (i == 0 && folds_opening) => StepDetail::Folded,
                 false => closed_detail,
             };
             new_section(story, i, detail, is_open)

@@ -98,12 +98,15 @@ impl<'a> Selector<'a> {
             story: self.story,
             open: &self.open_steps(),
             closed_detail,
+            folds_opening: self.has_mere_opening(),
             has_clocks: self.base.labels != ClockLabels::None,
             pinned: &self.pinned(),
             untold: self.is_authored().then(|| self.untold()),
         };
         let mut selection = self.base.clone();
-        selection.plan = Some(Arc::new(OverviewPlan::new(self.run, self.index, &request)));
+        let plan = OverviewPlan::new(self.run, self.index, &request);
+        selection.told.retain(|&id| !plan.is_folded(id));
+        selection.plan = Some(Arc::new(plan));
 
         if self.joins_subject() && selection.lanes.order.is_empty() {
             // With the group between its clients, fewer arrows cross a lane.
@@ -247,6 +250,26 @@ impl<'a> Selector<'a> {
     fn is_mostly_untold(&self, drawing: &Drawing) -> bool {
         let untold: usize = self.untold().iter().map(|stretch| stretch.arrows).sum();
         drawing.plan.is_none() && 2 * untold > drawing.arrows.len()
+    }
+
+    /// Whether the first step, such as an election, is over before the user does anything, in a run that is
+    /// about requests.
+    fn has_mere_opening(&self) -> bool {
+        let Story { steps, log, .. } = &**self.story;
+        let Some(first) = steps.first() else {
+            return false;
+        };
+        let landmarks = self.index.landmarks();
+        let is_undisturbed = landmarks.first().is_some_and(|&id| id > first.told_until);
+        let mut episodes = first.episodes.iter().map(|&id| log.episode(id));
+        !self.is_authored()
+            && self.choices.detail != DetailLevel::Steps
+            && is_undisturbed
+            && episodes.any(|episode| episode.round.is_some())
+            && log
+                .episodes()
+                .iter()
+                .any(|episode| episode.request.is_some())
     }
 
     fn has_repetition(&self) -> bool {
