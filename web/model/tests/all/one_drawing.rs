@@ -9,8 +9,8 @@ use lightcone_base::random::Rng;
 use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Scene, SceneItem, Shape, ShapeOwner};
 use lightcone_diagram::{
-    Caption, Choices, DiagramIndex, FigurePreset, FigureRequest, FigureSize, Orientation,
-    RunFigure, fit_figure, lay_out,
+    Caption, Choices, DetailLevel, DiagramIndex, FigurePreset, FigureRequest, FigureSize,
+    Orientation, RunFigure, fit_figure, lay_out,
 };
 use lightcone_export::ExportFormat;
 use lightcone_labs::{LABS, PROGRAMMABLE};
@@ -346,4 +346,13 @@ fn the_exported_clock_table_has_the_rows_of_its_pane() {
     for name in ["a1", "b1", "b2", "c1", "c2", "a2", "a3"] {
         assert!(words.contains(&name), "{name}: {words:?}");
     }
+}
+
+#[test]
+fn less_detail_is_offered_only_if_it_changes_the_drawing() {
+    let offer = |id| Tab::at_end("raft-lock", id).session().less_detail();
+    assert_eq!(
+        ["leader-crash", "broken-figure-8"].map(offer),
+        [Some(DetailLevel::Overview), None]
+    );
 }

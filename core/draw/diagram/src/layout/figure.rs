@@ -201,7 +201,7 @@ impl RunFigure {
         self.exceeded_height()?;
         let mut text = format!(
             "the figure is {} mm tall, which is more than {} mm",
-            self.height_mm()?.ceil(),
+            self.height_mm()?.round().max(self.height_max_mm? + 1.0),
             self.height_max_mm?
         );
         match self.fitting_steps() {

@@ -29,8 +29,7 @@ impl Session {
     /// Includes the records exactly on the left edge.
     pub fn visible_records(&self) -> Range<RecordId> {
         if let Some(rows) = self.rows() {
-            let (first, end) =
-                diagram::visible_records(self.run(), self.index(), rows.view());
+            let (first, end) = diagram::visible_records(self.run(), self.index(), rows.view());
             let known = self.run().trace().len();
             return first.min(known)..end.min(known);
         }

@@ -69,9 +69,25 @@ impl Session {
         match self.drawn_detail() {
             DetailLevel::EveryEvent => Some(DetailLevel::Automatic),
             DetailLevel::Summary if has_steps => Some(DetailLevel::Rows),
-            DetailLevel::Rows | DetailLevel::Steps => Some(DetailLevel::Overview),
+            DetailLevel::Rows | DetailLevel::Steps if self.has_shorter_overview() => {
+                Some(DetailLevel::Overview)
+            }
             _ => None,
         }
+    }
+
+    /// An overview changes nothing if a fault interrupts every kind of round.
+    fn has_shorter_overview(&self) -> bool {
+        let (Some((run, index)), Some(current)) = (self.forecast_of_run(), self.current_plan())
+        else {
+            return false;
+        };
+        let choices = Choices {
+            detail: DetailLevel::Overview,
+            ..self.choices()
+        };
+        let overview = plan(run, index, self.view.story.episodes(), &choices);
+        overview.plan != current.plan || overview.lanes.joined != current.lanes.joined
     }
 
     /// Whether the rows draw rounds as bars.
