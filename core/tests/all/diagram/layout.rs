@@ -1,10 +1,11 @@
 //! The pieces of the layout: footprints, labels, names, marks and clocks.
 
+use crate::common::{framed_view, run_builtin_with_index};
 use lightcone_diagram::layout::painter::footprint::{Footprint, FootprintIndex};
 use lightcone_diagram::layout::painter::{Font, LabelPlacer, shorten_names};
 use lightcone_diagram::scene::marks::{arrowhead, mark_shapes};
 use lightcone_diagram::scene::{Rect, Shape};
-use lightcone_diagram::{Orientation, mark_changes};
+use lightcone_diagram::{DiagramView, Orientation, lay_out, mark_changes};
 use lightcone_trace::RecordKind;
 use proptest::prelude::*;
 use std::collections::BTreeSet;
@@ -145,4 +146,15 @@ fn only_changed_entries_are_bold() {
         (")", false),
     ];
     assert_eq!(runs, expected.map(|(text, bold)| (text.to_string(), bold)));
+}
+
+#[test]
+fn a_few_lanes_use_the_height_of_a_tall_pane() {
+    let (run, index) = run_builtin_with_index("vector-clocks", "intro");
+    let view = DiagramView {
+        height: 700.0,
+        ..framed_view(&run, &index, 900.0)
+    };
+    let lanes = lay_out(&run, &index, &view, &run.frame()).lanes;
+    assert!(lanes[2] - lanes[0] > 0.7 * view.height, "{lanes:?}");
 }

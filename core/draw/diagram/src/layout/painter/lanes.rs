@@ -6,6 +6,8 @@ use crate::scene::geometry::Orientation;
 
 /// Room beyond the outer lanes for step numbers and clocks.
 pub(crate) const LANE_MARGIN: f32 = 38.0;
+/// The same in a tall pane, as a share of the distance between lanes.
+const TALL_MARGIN_SHARE: f32 = 0.3;
 /// Room for a collapsed lane, with time to the right and downwards.
 pub(crate) const THIN_LANE_SPACING: [f32; 2] = [18.0, 36.0];
 
@@ -54,7 +56,12 @@ pub(crate) fn fit_lanes(
     } else {
         even_spacing
     };
-    let spacing = inner.min(LANE_SPACING_MAX[usize::from(is_vertical)]);
+    let mut spacing_max = LANE_SPACING_MAX[usize::from(is_vertical)];
+    if !is_vertical && open > 1.0 {
+        // In a tall pane, the margins grow with the lanes instead of taking all the spare height.
+        spacing_max = spacing_max.max(room / (open - 1.0 + 2.0 * TALL_MARGIN_SHARE));
+    }
+    let spacing = inner.min(spacing_max);
 
     // Centre the lanes in the room that they do not need.
     let mut end = plot.y + (room - spacing * open) / 2.0;
