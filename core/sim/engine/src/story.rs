@@ -23,6 +23,7 @@ pub use drawing::is_drawing;
 pub use groups::{COMPETING_CLIENTS_MIN, clients_of, divides, needs_own_lanes};
 
 use crate::Run;
+use crate::run::ViolationReport;
 use causal::CausalNarrator;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeLog, NarratorQuery, Sentence, Wording, log_for_clocks, sentences,
@@ -95,6 +96,8 @@ pub struct Story {
     pub conditions: Vec<String>,
     /// The closing sentence, or the scenario's subtitle.
     pub outcome: String,
+    /// What has gone wrong at each violation, in the words of the steps.
+    pub explanations: BTreeMap<RecordId, String>,
     pub log: Arc<EpisodeLog>,
 }
 
@@ -258,7 +261,10 @@ impl StoryBuilder {
         let mut steps = division::divide(&writer, &passages, earlier_steps);
         conditions::mark_steps(run, &mut steps);
         let (variant, conditions) = conditions::describe(run);
+        let explain =
+            |found: ViolationReport| (found.id, with_names_of_steps(self, run, &found.explain));
         Story {
+            explanations: run.violations().into_iter().map(explain).collect(),
             variant,
             conditions,
             title: writer.title(),

@@ -37,7 +37,7 @@ fn each_side_but_the_largest_has_a_box_and_a_name() {
 }
 
 #[test]
-fn violations_are_labelled_in_their_order() {
+fn each_violation_has_a_row_below_the_lanes_that_says_what_went_wrong() {
     let scene = figure(&[
         "lab mesi",
         "break no-invalidate",
@@ -47,13 +47,22 @@ fn violations_are_labelled_in_their_order() {
         "C2 read x",
         "C3 read x",
     ]);
-    let xs = ["single writer", "read last write", "clean equals memory"]
-        .map(|rule| places_of(&scene, &format!("rule “{rule}” violated"))[0].0);
-    assert!(xs.is_sorted(), "{xs:?}");
+    let ys = ["single writer", "read last write", "clean equals memory"]
+        .map(|rule| places_of(&scene, &format!("rule “{rule}” violated"))[0].1);
+    let plot = scene.plot.unwrap();
+    assert!(
+        plot.y + plot.h < ys[0] && ys[0] < ys[1] && ys[1] < ys[2],
+        "{ys:?}"
+    );
+    let explanation = places_of(
+        &scene,
+        "C1 holds x in state M while C2 holds it in state S.",
+    )[0];
+    assert!((ys[0]..ys[1]).contains(&explanation.1), "{explanation:?}");
 }
 
 #[test]
-fn the_line_of_a_violation_ends_at_its_event() {
+fn the_line_of_a_violation_leads_from_its_event_to_its_row() {
     let scene = super::effects::scene(
         "lab mesi; break no-invalidate; C1 read x; C2 read x; C1 write x 7",
         super::effects::RIGHT,
@@ -64,11 +73,15 @@ fn the_line_of_a_violation_ends_at_its_event() {
             to,
             dash: Some(_),
             ..
-        } if item.ink == ColourRole::Bad => Some(from.1.max(to.1)),
+        } if item.ink == ColourRole::Bad => Some([from.1, to.1]),
         _ => None,
     });
-    let lowest = ends.reduce(f32::max).unwrap();
-    assert!(lowest < scene.lanes[1], "{lowest} {:?}", scene.lanes);
+    let ys = Vec::from_iter(ends.flatten());
+    let plot = scene.plot.unwrap();
+    assert_eq!(
+        (ys[0], ys[ys.len() - 1]),
+        (scene.lanes[0], plot.y + plot.h + 1.0)
+    );
 }
 
 #[test]

@@ -52,6 +52,41 @@ fn raft_shows_the_logs_that_decide_and_the_heartbeat_that_stopped() {
 }
 
 #[test]
+fn raft_shows_the_voters_of_each_change() {
+    let (run, index) = run_builtin_with_index("raft-lock", "two-changes");
+    for request in [RIGHT, DOWN] {
+        let scene = figure(&run, &index, request).scene;
+        let texts = scene_texts(&scene);
+        assert!(
+            texts.join(" ").contains("voters S1, S2") && texts.contains(&"voters S1"),
+            "{texts:?}"
+        );
+    }
+}
+
+#[test]
+fn a_violation_names_receipts_as_their_arrows_do() {
+    let (run, index) = run_builtin_with_index("queue", "any-nack");
+    let text = labels(&run, &index, RIGHT);
+    let said = "b1 accepted the stale receipt 1 for “tea”, which is in flight with receipt 2.";
+    assert!(text.contains(said), "{text}");
+}
+
+#[test]
+fn an_opening_election_is_folded_if_the_run_is_about_requests() {
+    let words = |actions: &str| {
+        let (run, index) = scripted(&format!("lab raft-lock; {actions}"));
+        labels(&run, &index, super::paper::PAGE)
+    };
+    let requests = words("client_A acquire a; client_B acquire a; client_A release a");
+    assert!(
+        requests.contains("Election") && !requests.contains("RequestVote"),
+        "{requests}"
+    );
+    assert!(words("wait 300").contains("RequestVote"));
+}
+
+#[test]
 fn mesi_shows_values_and_an_ignored_snoop() {
     assert_example_has(
         "mesi/no-invalidation",

@@ -6,6 +6,7 @@ mod bars;
 mod cut;
 mod events;
 mod footer;
+mod guides;
 mod headings;
 mod lane_names;
 mod messages;
@@ -15,6 +16,7 @@ mod routing;
 mod ruler;
 mod steps;
 mod upcoming;
+mod violations;
 
 pub(crate) use upcoming::ring_upcoming_event;
 
@@ -33,10 +35,12 @@ use crate::select::selection;
 use crate::select::source::Source;
 use crate::select::times::Axis;
 use crate::select::times::Times;
+use guides::Guide;
 use lightcone_split::split_point;
 use lightcone_trace::{NodeId, RecordId};
 use projection::Projection;
 use std::ops::Range;
+use violations::ViolationRow;
 
 /// The width of the times beside the lanes when time runs downwards.
 pub(crate) const VERTICAL_RULER_WIDTH: f32 = 76.0;
@@ -70,7 +74,15 @@ pub(crate) fn row_height(lanes: &Lanes, spacing: f32) -> f32 {
 
 /// The least height at which labels fit between the lanes of a view.
 pub(crate) fn readable_height(source: Source, view: &DiagramView) -> f32 {
-    row_height(&view.lanes(source), READABLE_LANE_SPACING)
+    let violations_px =
+        violations::LINE_PX * source.stated_violations(&view.selection).len() as f32;
+    row_height(&view.lanes(source), READABLE_LANE_SPACING) + violations_px
+}
+
+/// The height that a view's violations need for all their words.
+pub(crate) fn violations_height(source: Source, view: &DiagramView) -> f32 {
+    let width = axis_length(&view.lanes(source), view);
+    ViolationRow::height_of(&ViolationRow::all(source, &view.selection, width, f32::MAX))
 }
 
 /// The length of the time axis in one row of a view.
@@ -165,6 +177,8 @@ struct RunRow<'a> {
     bands: Vec<BandSpan>,
     /// The sides of partitions in this row, with their boxes.
     sides: Vec<(Side, Rect)>,
+    violation_rows: Vec<ViolationRow>,
+    guides: Vec<Guide>,
     /// The lit records that violate a rule themselves.
     offending: Vec<RecordId>,
     /// The number of the scene's items that lie behind all arrows, marks and text.
@@ -195,7 +209,7 @@ impl<'a> RunRow<'a> {
         } else {
             0.0
         };
-        let plot = Rect {
+        let mut plot = Rect {
             x: lane_names::names_extent(&lanes, view),
             y: top,
             w: (axis_length(&lanes, view) - footer_px).max(1.0),
@@ -206,6 +220,10 @@ impl<'a> RunRow<'a> {
         let is_wrapped = view.rows > 1 && !is_vertical;
         let projection = Projection::new(times, view, plot.x, plot.w, is_wrapped.then_some(row));
         let drawing = view.drawing_of(source, projection.records(), marks_max(view));
+
+        let spare_px = breadth - row_height(&lanes, READABLE_LANE_SPACING);
+        let violation_rows = ViolationRow::all(source, &view.selection, plot.w, spare_px);
+        plot.h = (plot.h - ViolationRow::height_of(&violation_rows)).max(1.0);
 
         // Spread the lanes over the plot. A process with several tracks is located at their middle.
         let track_spacing = track_spacing(&lanes, plot.h);
@@ -253,6 +271,8 @@ impl<'a> RunRow<'a> {
             spots: Vec::new(),
             bands: Vec::new(),
             sides: Vec::new(),
+            violation_rows,
+            guides: Vec::new(),
             backdrop_len: 0,
         }
     }
@@ -286,13 +306,13 @@ impl<'a> RunRow<'a> {
         }
 
         self.write_note();
-        self.draw_cursor();
+        self.add_cursor_line();
+        self.draw_guides();
         // On screen, the cut's handles lie on top.
         if !self.view.footer || self.drawing.is_dense {
             self.draw_cut();
         }
         self.draw_lane_names();
-        self.interrupt_violation_lines();
         self.painter.finish()
     }
 
@@ -336,6 +356,7 @@ impl<'a> RunRow<'a> {
         self.draw_values();
         self.draw_selection_letters();
         let shown_callouts = self.draw_steps();
+        self.draw_violations();
         self.label_bars();
         self.painter.label_narrow_bands();
         self.painter.label_arrows(&lines, &rounds);

@@ -3,7 +3,9 @@
 
 pub(crate) mod page;
 
-use crate::layout::axis::{EXPORT_MARKS_MAX, FOOTER_PX, axis_length, lay_out, row_height};
+use crate::layout::axis::{
+    EXPORT_MARKS_MAX, FOOTER_PX, axis_length, lay_out, row_height, violations_height,
+};
 use crate::layout::caption::OmittedTexts;
 use crate::layout::preset::{FigurePreset, SLIDE_ZOOMS};
 use crate::layout::rows::{Paper, Style};
@@ -496,7 +498,9 @@ impl<'a> Fitter<'a> {
         let lanes = self.lanes();
         let rows = f32::from(self.view.rows);
         let view = &self.view;
-        let height = |spacing: f32| rows * row_height(&lanes, spacing) + FOOTER_PX;
+        let violations_px = violations_height(self.source, view);
+        let height =
+            |spacing: f32| rows * (row_height(&lanes, spacing) + violations_px) + FOOTER_PX;
         self.view.height = match self.request.size {
             FigureSize::Preset(FigurePreset::Slide) => view.width * 9.0 / 16.0,
             FigureSize::Preset(preset) if view.orientation == Orientation::Down => {

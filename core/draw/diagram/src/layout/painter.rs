@@ -297,6 +297,19 @@ impl Painter {
         true
     }
 
+    /// Writes a text that runs along the axis, so it is turned if time runs downwards.
+    pub(crate) fn write_along_axis(&mut self, middle: Point, text: String, style: Font) {
+        let offset = style.size * 0.35;
+        let (baseline, along) = match self.is_vertical() {
+            true => (middle.1 - offset, Some((0.0, 1.0))),
+            false => (middle.1 + offset, None),
+        };
+        let shape = style
+            .centred()
+            .shape_along((middle.0, baseline), along, text);
+        self.add(shape, style.ink, 1.0);
+    }
+
     /// Writes a text in the middle of `rect`.
     pub fn write(&mut self, rect: Rect, text: String, style: Font) {
         self.write_indented(rect, None, text, style);
@@ -336,12 +349,10 @@ impl Painter {
         places.collect()
     }
 
-    /// The places of the texts that a line across the lanes would touch.
-    pub(crate) fn texts_at(&self, x: f32) -> impl Iterator<Item = Rect> {
-        let places = self.scene.items.iter();
-        places
-            .filter_map(|item| self.place_of_text(&item.shape))
-            .filter(move |place| (place.x..=place.right()).contains(&x))
+    /// The places of all texts, which a line across the lanes must not strike through.
+    pub(crate) fn text_places(&self) -> impl Iterator<Item = Rect> {
+        let items = self.scene.items.iter();
+        items.filter_map(|item| self.place_of_text(&item.shape))
     }
 
     /// The inverse of [`Painter::text_shape`], with a margin. `None` for other shapes.

@@ -27,6 +27,7 @@ pub(crate) use flights::{Flight, Moment};
 pub(crate) use notes::explain_vectors;
 pub(crate) use omissions::Omission;
 pub(crate) use partitions::Side;
+pub(crate) use violations::Violation;
 
 use crate::index::DiagramIndex;
 use crate::index::causes::trigger_of;

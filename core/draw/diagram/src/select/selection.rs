@@ -1,12 +1,13 @@
 //! What is drawn of a run, with nothing left to decide.
 
 use super::choices::{Choices, DetailLevel, KeptLanes};
-use super::drawing::{Drawing, Omission};
+use super::drawing::{Drawing, Omission, Violation};
 use super::highlights::Highlights;
 use super::lanes::{LaneSelection, Lanes, idle_lanes};
 use super::overrides::Overrides;
 use super::overview::OverviewPlan;
 use super::pointer::Pointer;
+use super::source::Source;
 use super::values::Values;
 use super::words::PhraseLog;
 use crate::index::message_kinds::LINK_LAYER;
@@ -37,6 +38,8 @@ pub struct Hindsight {
     pub(crate) ambiguous_chips: Arc<BTreeSet<String>>,
     pub(crate) tracks: Arc<[TrackRow]>,
     pub(crate) omissions: Option<Vec<Omission>>,
+    /// Those that the diagram states.
+    pub(crate) violations: Option<Vec<Violation>>,
 }
 
 impl PartialEq for Hindsight {
@@ -214,6 +217,7 @@ impl Selection {
             ambiguous_chips: Arc::clone(&index.hints.summary.ambiguous_chips),
             tracks: index.hints.tracks.rows(),
             omissions: None,
+            violations: None,
         };
         self.lanes.left_out.clear();
         self.hindsight = Some(Arc::new(hindsight.clone()));
@@ -222,6 +226,7 @@ impl Selection {
         if !drawing.is_dense {
             hindsight.folds = drawing.folded_messages();
         }
+        hindsight.violations = Some(Source::new(run, index).stated_violations(&self));
         hindsight.omissions = Some(drawing.count_omissions());
         self.lanes.left_out = match index.filter() {
             _ if self.folded => idle_lanes(&drawing),

@@ -67,10 +67,7 @@ impl RunRow<'_> {
             self.painter
                 .add(Shape::Fill(column), ColourRole::Paper, 1.0);
             self.painter.draw_fold(column);
-            // The name of a violation just before it may reach over its ends.
-            self.painter
-                .placer
-                .reserve(column.padded(0.0, -LINE_PX - 4.0));
+            self.painter.placer.reserve(column);
 
             // The edge of the picture may leave only a sliver.
             if column.w < NAMED_FOLD_PX_MIN {

@@ -200,10 +200,6 @@ impl RunRow<'_> {
                     let xs = [x + gap, x - gap - w];
                     places.extend(xs.map(|x| (Rect { x, y, w, h }, 0.04 * gap)));
                 }
-                // The name of a violation needs the room above its event.
-                if self.emphasis(&|id| mark.stands_for(id)).is_wrong {
-                    places.retain(|(place, _)| place.bottom() > spot.at.1);
-                }
                 if let Some(place) = self.painter.placer.place_anyhow(&places, FORBIDDEN) {
                     self.painter.write(place, value.clone(), font);
                 }

@@ -1,6 +1,7 @@
 //! What stands above the lanes: the cursor's time, the lengths of silences, and round times or the
 //! headings of columns.
 
+use super::guides::Guide;
 use super::{RIGHT_MARGIN, RunRow};
 use crate::layout::painter::{Font, SMALL_FONT, TICK_GAP};
 use crate::layout::scale::Silence;
@@ -10,7 +11,6 @@ use crate::scene::{GapHitbox, Rect};
 use crate::select::times::{Axis, LOGICAL_STEP};
 use lightcone_base::format::{format_amount, format_ms};
 use lightcone_base::json::millis_text;
-use lightcone_base::sort::sort_by_key;
 use lightcone_trace::hints::Hue;
 
 /// The usual distance between two ticks, with time to the right and downwards.
@@ -318,30 +318,11 @@ impl RunRow<'_> {
         Some(rect.padded(dx, 0.0))
     }
 
-    /// Draws the line of Now behind the arrows, with a gap for each text. Call this once all texts
-    /// have their places.
-    pub(super) fn draw_cursor(&mut self) {
-        let Some((x, _)) = self.cursor() else {
-            return;
-        };
-        let bottom = self.plot.bottom() - 4.0;
-        let mut gaps = Vec::from_iter(self.painter.texts_at(x));
-        sort_by_key(&mut gaps, |text| text.y as i32);
-        gaps.push(Rect::around((x, bottom), 0.0, 0.0));
-
-        let item_count = self.painter.scene.items.len();
-        let mut from = self.plot.y;
-        for gap in gaps {
-            let to = gap.y.min(bottom);
-            if from < to {
-                let ends = [(x, from), (x, to)];
-                self.painter
-                    .line(ends, 1.3, Some((2.0, 3.0)), ColourRole::Accent, 1.0);
-            }
-            from = from.max(gap.bottom());
+    pub(super) fn add_cursor_line(&mut self) {
+        if let Some((x, _)) = self.cursor() {
+            self.guides
+                .push(Guide::cursor(x, self.plot.y..self.plot.bottom() - 4.0));
         }
-        let piece_count = self.painter.scene.items.len() - item_count;
-        self.painter.scene.items[self.backdrop_len..].rotate_right(piece_count);
     }
 }
 

@@ -1,31 +1,27 @@
-//! The numbers of a scenario's steps, and the lines at which rules are violated.
+//! The numbers of a scenario's steps. They stand at their events: in a margin, each would need a line
+//! across the arrows.
 
 use super::RunRow;
-use crate::layout::defects::footprint_of;
+use super::guides::Guide;
 use crate::layout::painter::NO_ROUND;
 use crate::layout::painter::{FORBIDDEN, Font, Size};
 use crate::scene::geometry::centre;
 use crate::scene::marks::point_before_end;
 use crate::scene::theme::ColourRole;
-use crate::scene::{Point, Rect, SceneItem, Shape, ShapeOwner};
+use crate::scene::{Point, Rect, Shape, ShapeOwner};
 use crate::select::steps::KeyEvent;
 use lightcone_base::sort::sort_by;
 use lightcone_trace::{RecordId, RecordKind};
-use std::ops::Range;
-
-/// That of a line across all lanes.
-const STEP_LINE_DASH: (f32, f32) = (6.0, 3.0);
 
 pub(super) const NUMBER_RADIUS: f32 = 9.5;
+/// The ring around the cross of a loss that is a step.
+const LOSS_RING_RADIUS: f32 = 7.5;
 /// The distances by which a number may move along its lane.
 const SHIFTS: [f32; 11] = [
     0.0, 12.0, -12.0, 22.0, -22.0, 34.0, -34.0, 48.0, -48.0, 66.0, -66.0,
 ];
 /// A number that has moved further than this is joined to its mark by a line.
 const LEADER_PX: f32 = 20.0;
-/// The penalty for a label that seems to belong to another violation. It is worse than crossing
-/// two arrows.
-const CONFUSION_COST: f32 = 2.5;
 
 /// Where a step's number goes.
 struct PlacedNumber {
@@ -36,17 +32,6 @@ struct PlacedNumber {
     centre: Point,
     /// The position of the event's mark among the drawing's marks, if it has one.
     mark: Option<usize>,
-}
-
-fn is_violation_line(item: &SceneItem) -> bool {
-    item.ink == ColourRole::Bad
-        && matches!(
-            item.shape,
-            Shape::Line {
-                dash: Some(STEP_LINE_DASH),
-                ..
-            }
-        )
 }
 
 impl RunRow<'_> {
@@ -69,7 +54,7 @@ impl RunRow<'_> {
         }
     }
 
-    /// Draws the steps and violations. Returns the marks whose callouts it has written.
+    /// Draws the steps. Returns the marks whose callouts it has written.
     pub(super) fn draw_steps(&mut self) -> Vec<usize> {
         let numbers = self.place_numbers();
         for at_one_event in numbers.chunk_by(|a, b| a.at == b.at) {
@@ -81,8 +66,6 @@ impl RunRow<'_> {
                 self.draw_number(centre, number.step);
             }
         }
-
-        self.draw_violations();
 
         let mut written = Vec::new();
         for PlacedNumber { centre, mark, .. } in numbers {
@@ -138,133 +121,6 @@ impl RunRow<'_> {
         !event.step.figure || self.view.is_timeline() && !self.drawing.is_violation(event.id)
     }
 
-    /// The longest label that fits. A narrow figure has no room for the rule's name.
-    fn violation_label(&self, name: &str, verdict: &str) -> String {
-        let fits = |text: &String| {
-            self.plot.x + self.painter.text_size(text, Font::ERROR).w
-                <= self.painter.placer.bounds.right()
-        };
-        let words = &self.drawing.words;
-        [
-            format!("rule “{name}” {verdict}"),
-            format!("“{name}” {verdict}"),
-        ]
-        .into_iter()
-        .map(|text| words.label(&text))
-        .find(fits)
-        .unwrap_or_else(|| words.label(&format!("rule {verdict}")))
-    }
-
-    fn draw_violations(&mut self) {
-        let mut violations = self.drawing.violations();
-        violations.retain(|violation| self.drawing.records.contains(&violation.id));
-        let mut labels = Vec::new();
-        for (n, violation) in violations.iter().enumerate() {
-            let x = if self.view.selection.excerpt.has(violation.id) {
-                self.projection.x_of(violation.id)
-            } else if n == 0
-                && let Some((x, _)) = self.mark_step(violation.id)
-            {
-                x
-            } else {
-                // Further violations are mostly consequences of the first, so they get no label.
-                continue;
-            };
-            let culprit_y = self.culprit_at(violation.id, x).map(|(_, y)| y);
-            labels.push((
-                x,
-                culprit_y,
-                self.violation_label(&violation.rule, "violated"),
-            ));
-        }
-        if self.is_last_row
-            && let Some(rule) = self.drawing.eventual_violation()
-        {
-            let text = self.violation_label(&rule, "violated in the end");
-            labels.push((self.plot.right(), None, text));
-        }
-
-        labels.retain(|(x, ..)| self.is_in_row(*x));
-        let lines = Vec::from_iter(labels.iter().map(|(x, ..)| *x));
-        let mut previous = None;
-        for (x, culprit_y, text) in labels {
-            let place = self.write_violation(x, text, &lines, previous);
-            if let Some((label, y)) = place.zip(culprit_y) {
-                self.shorten_violation_line(x, label.y.min(y)..label.bottom().max(y));
-            }
-            previous = place.or(previous);
-        }
-    }
-
-    /// Where the event is drawn that completes a violation, if it lies on the violation's line.
-    fn culprit_at(&self, violation: RecordId, x: f32) -> Option<Point> {
-        let earlier_lit = self
-            .view
-            .selection
-            .lit
-            .iter()
-            .filter(|&&lit| lit < violation);
-        let spot = self.spot_of(*earlier_lit.max()?)?;
-        ((spot.x - x).abs() < 1.0).then_some(spot.at)
-    }
-
-    /// Beyond its label and its event, the line would only cross other lanes.
-    fn shorten_violation_line(&mut self, x: f32, span: Range<f32>) {
-        let items = self.painter.scene.items.iter_mut();
-        for item in items.filter(|item| is_violation_line(item)) {
-            if let Shape::Line { from, to, .. } = &mut item.shape
-                && from.0 == x
-            {
-                (from.1, to.1) = (span.start, span.end);
-            }
-        }
-    }
-
-    /// Interrupts the lines of violations where they would strike through a text. Call this last.
-    pub(super) fn interrupt_violation_lines(&mut self) {
-        let items = &mut self.painter.scene.items;
-        if !items.iter().any(is_violation_line) {
-            return;
-        }
-        let texts = items
-            .iter()
-            .filter(|item| matches!(item.shape, Shape::Text { .. }));
-        let mut boxes =
-            Vec::from_iter(texts.map(|item| footprint_of(&item.shape).bounds().padded(3.0, 3.0)));
-        sort_by(&mut boxes, |a, b| a.y.total_cmp(&b.y));
-
-        for item in std::mem::take(items) {
-            let (x, mut top, bottom, width) = match item.shape {
-                Shape::Line {
-                    from, to, width, ..
-                } if is_violation_line(&item) && from.0 == to.0 => (from.0, from.1, to.1, width),
-                _ => {
-                    items.push(item);
-                    continue;
-                }
-            };
-            let struck = boxes
-                .iter()
-                .filter(|text| (text.x..text.right()).contains(&x));
-            let gaps = struck.map(|text| (text.y.min(bottom), text.bottom()));
-            for (end, next) in gaps.chain([(bottom, bottom)]) {
-                if end > top {
-                    let shape = Shape::Line {
-                        from: (x, top),
-                        to: (x, end),
-                        width,
-                        dash: Some(STEP_LINE_DASH),
-                    };
-                    items.push(SceneItem {
-                        shape,
-                        ..item.clone()
-                    });
-                }
-                top = top.max(next);
-            }
-        }
-    }
-
     /// Makes sure that a step is visible, and returns where it is. `None` if it is not in this row.
     ///
     /// A step without a mark gets a ring if it is a loss, an anchor if it concerns one place, and
@@ -277,62 +133,61 @@ impl RunRow<'_> {
             return self.is_in_row(spot.x).then_some(spot.at);
         }
         let x = self.projection.x_of(id);
-        let kind = self.drawing.kind_of(id);
         if !self.is_in_row(x) {
             return None;
         }
 
-        let cross = self
-            .painter
-            .scene
-            .arrows
-            .iter()
+        let mut arrows = self.painter.scene.arrows.iter();
+        if let Some(at) = arrows
             .find(|arrow| arrow.end == Some(id))
-            .map(|arrow| arrow.to);
-        let top = self.plot.y + 2.0;
-        let bottom = self.plot.bottom() - 6.0;
-        let own_lane = self.drawing.lane_of_step(id);
-        let local = self
-            .partition_corner(id)
-            .or(own_lane.map(|lane| (x, self.lane_y(lane))));
-        let at = cross
-            .or(local)
-            .unwrap_or((x, self.painter.lane_ys.first().copied().unwrap_or(top)));
-
-        self.painter.owner = Some(ShapeOwner::Event(id));
-        match cross {
-            Some(at) => self.painter.add(
-                Shape::Ring {
-                    at,
-                    r: 7.5,
-                    width: 0.8,
-                    filled: false,
-                },
-                ColourRole::Muted,
-                1.0,
-            ),
-            None if local.is_some() => self.painter.draw_anchor(at),
-            None => {
-                let ink = if kind == RecordKind::Violation {
-                    ColourRole::Bad
-                } else {
-                    ColourRole::Muted
-                };
-                self.painter
-                    .line([(x, top), (x, bottom)], 1.2, Some(STEP_LINE_DASH), ink, 1.0);
-                // Move the new line behind all arrows, marks and text.
-                self.painter.scene.items[self.backdrop_len..].rotate_right(1);
-            }
+            .map(|arrow| arrow.to)
+        {
+            let ring = Shape::Ring {
+                at,
+                r: LOSS_RING_RADIUS,
+                width: 0.8,
+                filled: false,
+            };
+            self.painter.owner = Some(ShapeOwner::Event(id));
+            self.painter.add(ring, ColourRole::Muted, 1.0);
+            self.painter.owner = None;
+            self.painter.add_hitbox(id, (x, at.1), true);
+            return Some(at);
         }
-        self.painter.owner = None;
-        self.painter
-            .add_hitbox(id, (x, at.1), cross.is_some() || kind.ticks());
 
-        // A violation's number goes to the event that completes it.
-        if kind == RecordKind::Violation {
-            return self.culprit_at(id, x).or(Some(at));
+        let on_lane = self
+            .drawing
+            .lane_of_step(id)
+            .map(|lane| (x, self.lane_y(lane)));
+        let place = self.partition_corner(id).or(on_lane);
+        let first_lane = self.painter.lane_ys.first().copied();
+        let at = place.unwrap_or((x, first_lane.unwrap_or(self.plot.y)));
+        self.locate_unmarked(id, at);
+
+        // A violation has a line of its own, and its number goes to the event that completes it. One that
+        // is long past has only prepared it.
+        let mut violations = self.drawing.violations().into_iter();
+        if let Some(violation) = violations.find(|violation| violation.id == Some(id)) {
+            return self
+                .ring_of(&violation)
+                .filter(|ring| ring.0 > x - 1.0)
+                .or(Some(at));
+        }
+        if place.is_none() {
+            self.guides
+                .push(Guide::step(x, self.plot.y + 2.0..self.plot.bottom() - 6.0));
         }
         Some(at)
+    }
+
+    /// Gives a record without a mark its place in an SVG file, and for the pointer.
+    pub(super) fn locate_unmarked(&mut self, id: RecordId, (_, y): Point) {
+        let at = (self.projection.x_of(id), y);
+        self.painter.owner = Some(ShapeOwner::Event(id));
+        self.painter.draw_anchor(at);
+        self.painter.owner = None;
+        self.painter
+            .add_hitbox(id, at, self.drawing.kind_of(id).ticks());
     }
 
     /// Returns the centre of a number. A caption refers to it, so if there is no room beside its
@@ -446,53 +301,5 @@ impl RunRow<'_> {
         ];
         let places = corners.map(|(x, y, penalty)| (Rect { x, y, w, h }, penalty));
         self.painter.write_cheapest(places, 1.2, text, style)
-    }
-
-    /// Labels the violation whose line is at `x`, and returns the label's place. `lines` has the x
-    /// of every labelled violation, and `previous` is the place of the last label. A violation
-    /// concerns all lanes, so its text may go anywhere across them.
-    fn write_violation(
-        &mut self,
-        x: f32,
-        text: String,
-        lines: &[f32],
-        previous: Option<Rect>,
-    ) -> Option<Rect> {
-        let style = Font::ERROR.with_halo();
-        let Size { w, h } = self.painter.text_size(&text, style);
-        let plot = self.plot;
-        let xs = [
-            (x - 5.0 - w, 0.0),
-            (x + 5.0, 0.0),
-            (x - 16.0 - w, 0.1),
-            (x + 16.0, 0.1),
-            (x - 60.0 - w, 0.9),
-            (x - 140.0 - w, 1.5),
-        ];
-
-        // A label is confusing if another violation's line lies between it and its own, or if it
-        // stands to the left of the previous label.
-        let xs = xs.map(|(left, cost)| {
-            let left = left.min(plot.right() - w).max(plot.x);
-            let reach = left.min(x)..(left + w).max(x);
-            let passes_line = lines.iter().any(|line| *line != x && reach.contains(line));
-            let is_swapped =
-                previous.is_some_and(|label| left < label.x && left + w < label.right() - 1.0);
-            let confusion = f32::from(passes_line) + 2.0 * f32::from(is_swapped);
-            (left, cost + CONFUSION_COST * confusion)
-        });
-
-        // Try every height, with a slight preference for the top.
-        let rows = (0..(plot.h / 4.0) as u32).map(|row| 4.0 * row as f32);
-        let places = rows.flat_map(|dy| {
-            let y = plot.y + dy;
-            xs.map(|(x, cost)| (Rect { x, y, w, h }, cost + dy * 0.000_5))
-        });
-        let place = self
-            .painter
-            .placer
-            .place_anyhow(&Vec::from_iter(places), CONFUSION_COST)?;
-        self.painter.write(place, text, style);
-        Some(place)
     }
 }

@@ -10,6 +10,8 @@ use lightcone_trace::hints::{BandHint, BandShape, Hue};
 use std::sync::Arc;
 
 const CORNER_RADIUS: f32 = 4.0;
+/// The placer knows only the middle of a line, and letters reach below their box.
+const ARROW_CLEARANCE: f32 = 1.5;
 const SLIVER_PX_MIN: f32 = 3.5;
 /// How far a solid band reaches beyond its records, so that arrows end on its edge and not at its
 /// corners.
@@ -297,22 +299,9 @@ impl Painter {
 
         if is_letter {
             self.write(rect, text.into(), style);
-            return true;
-        }
-
-        // With time downwards, a word runs along its band.
-        let middle = rect.x + rect.w / 2.0;
-        let offset = style.size * 0.35;
-        let baseline = if self.is_vertical() {
-            span.y - offset
         } else {
-            span.y + offset
-        };
-        let along = self.is_vertical().then_some((0.0, 1.0));
-        let word = style
-            .centred()
-            .shape_along((middle, baseline), along, text.into());
-        self.add(word, style.ink, 1.0);
+            self.write_along_axis((rect.x + rect.w / 2.0, span.y), text.into(), style);
+        }
         true
     }
 
@@ -359,8 +348,12 @@ impl Painter {
                 let limit = best.map_or(FORBIDDEN, |(_, cost)| cost);
                 let rect = rect_at(x).padded(margin, 0.0);
                 // The lane itself costs the same everywhere, so it does not count.
-                let is_free =
-                    || self.placer.cover(&rect) <= LANE_COST && self.placer.is_off_arrows(&rect);
+                let is_free = || {
+                    self.placer.cover(&rect) <= LANE_COST
+                        && self
+                            .placer
+                            .is_off_arrows(&rect.padded(0.0, ARROW_CLEARANCE))
+                };
                 if penalty >= limit || !is_free() {
                     continue;
                 }

@@ -15,7 +15,7 @@ use crate::scene::geometry::Orientation;
 use crate::scene::marks::rounded_rect;
 use crate::scene::theme::ColourRole;
 use crate::scene::{LabelHitbox, NameHitbox, Point, Rect, Shape, ShapeOwner};
-use crate::select::drawing::MarkBar;
+use crate::select::drawing::{MarkBar, Violation};
 use lightcone_trace::RecordId;
 use lightcone_trace::hints::{BandShape, Hue, Stroke};
 use std::collections::BTreeMap;
@@ -587,8 +587,8 @@ impl<'a> Artist<'a> {
         }
         let cuts = drawing.cuts().iter();
         remarks.extend(cuts.filter_map(|cut| cut.error.clone()));
-        if let Some(name) = drawing.eventual_violation() {
-            remarks.push(format!("The rule “{name}” is violated in the end."));
+        if let Some(Violation { id: None, rule, .. }) = drawing.violations().pop() {
+            remarks.push(format!("The rule “{rule}” is violated in the end."));
         }
         remarks.extend(drawing.remarks_on_marks(self.labels.missing_clocks));
         self.painter.scene.footer.note = drawing.note(remarks, is_figure);

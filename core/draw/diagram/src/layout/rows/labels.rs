@@ -301,13 +301,14 @@ impl Labeller<'_> {
             ..
         } = self.layout;
         for violation in drawing.violations() {
-            let row = rows.partition_point(|row| row.first <= violation.id) - 1;
+            let Some(id) = violation.id else { continue };
+            let row = rows.partition_point(|row| row.first <= id) - 1;
             let node = match violation.culprit {
                 Some(id) if drawing.mark_of(id).is_some() => graph.node_near(drawing, id),
                 _ => None,
             };
             let Some(node) = node else { continue };
-            if !self.layout.tells_violation(row, violation.id) {
+            if !self.layout.tells_violation(row, id) {
                 continue;
             }
 

@@ -176,7 +176,8 @@ fn first_record(drawing: &Drawing, event: &KeyEvent, previous: RecordId) -> Reco
 fn last_message_before(drawing: &Drawing, id: RecordId) -> Vec<RecordId> {
     let trace = drawing.trace;
     let mut violations = drawing.violations().into_iter();
-    let culprit = violations.find_map(|violation| violation.culprit.filter(|_| violation.id == id));
+    let violation = violations.find(|violation| violation.id == Some(id));
+    let culprit = violation.and_then(|violation| violation.culprit);
     let Some(input) = step_input(trace, culprit.unwrap_or(id)) else {
         return Vec::new();
     };

@@ -1,25 +1,88 @@
 //! The violations of rules in a drawing, and the events that they cite.
 
 use super::Drawing;
+use crate::select::selection::Selection;
+use crate::select::source::Source;
 use lightcone_trace::RecordId;
 
+/// Later ones mostly follow from these, and each takes a row from the lanes.
+const STATED_MAX: usize = 3;
+
+#[derive(Clone, Debug)]
 pub(crate) struct Violation {
-    pub(crate) id: RecordId,
+    /// `None` if the run violates the rule only by going on for ever.
+    pub(crate) id: Option<RecordId>,
     /// The event that completes it.
     pub(crate) culprit: Option<RecordId>,
     /// The rule's name for readers.
     pub(crate) rule: String,
+    /// What has gone wrong. Empty if only the rule can say that.
+    pub(crate) explanation: String,
+}
+
+impl Source<'_> {
+    fn violations(self, selection: &Selection) -> Vec<Violation> {
+        let spec = self.run.scenario().lab.spec();
+        let story = selection.story();
+        let reports = self.run.violations().into_iter();
+        let happened = reports.map(|report| Violation {
+            id: Some(report.id),
+            culprit: report.events.last().copied(),
+            rule: spec.plain_name(report.rule),
+            // The story of a run that is still growing has no hindsight.
+            explanation: story
+                .explanations
+                .get(&report.id)
+                .cloned()
+                .unwrap_or_default(),
+        });
+        let eventual = selection.excerpt.eventual_violation.map(|rule| Violation {
+            id: None,
+            culprit: None,
+            rule: spec.plain_name(rule),
+            explanation: String::new(),
+        });
+        happened.chain(eventual).collect()
+    }
+
+    /// The violations that the diagram states, also those after the cursor: the first, and those that are
+    /// steps.
+    pub(crate) fn stated_violations(self, selection: &Selection) -> Vec<Violation> {
+        let Selection {
+            hindsight,
+            excerpt,
+            records,
+            ..
+        } = selection;
+        if let Some(known) = hindsight
+            .as_ref()
+            .and_then(|known| known.violations.clone())
+        {
+            return known;
+        }
+        let mut violations = self.violations(selection);
+        violations.retain(|violation| violation.id.is_none_or(|id| records.contains(&id)));
+        let first = violations.first().map(|violation| violation.id);
+        violations.retain(|violation| {
+            Some(violation.id) == first || violation.id.is_none_or(|id| excerpt.has(id))
+        });
+        violations.truncate(STATED_MAX);
+        // Several explanations would outweigh the lanes. That of the first step is the lesson.
+        let is_step = |violation: &Violation| violation.id.is_some_and(|id| excerpt.has(id));
+        let explained = violations.iter().position(is_step).unwrap_or(0);
+        for (position, violation) in violations.iter_mut().enumerate() {
+            if position != explained {
+                violation.explanation.clear();
+            }
+        }
+        violations
+    }
 }
 
 impl Drawing<'_> {
+    /// The violations before the cursor, and the one in the end.
     pub(crate) fn violations(&self) -> Vec<Violation> {
-        let spec = self.run.scenario().lab.spec();
-        let reports = self.run.violations().into_iter();
-        Vec::from_iter(reports.map(|report| Violation {
-            id: report.id,
-            culprit: report.events.last().copied(),
-            rule: spec.plain_name(report.rule),
-        }))
+        Source::new(self.run, self.index).violations(self.selection)
     }
 
     /// The records of all violations, also of those after the cursor.
@@ -29,12 +92,6 @@ impl Drawing<'_> {
 
     pub(crate) fn is_violation(&self, id: RecordId) -> bool {
         self.violation_records().binary_search(&id).is_ok()
-    }
-
-    /// The name of the rule that the run violates if it continues.
-    pub(crate) fn eventual_violation(&self) -> Option<String> {
-        let rule = self.selection.excerpt.eventual_violation?;
-        Some(self.run.scenario().lab.spec().plain_name(rule))
     }
 
     /// The lit records, except those that only lead up to a violation. A violation cites the
