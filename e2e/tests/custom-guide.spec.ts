@@ -51,6 +51,7 @@ test('an assignment is handed out, solved, handed in and graded', async ({ page,
   await play(page, locks, { seed: 2 });
   await expect(status).toContainText('The seed was changed.');
   await button(page, 'Restart this step').click();
+  await expect(status).not.toContainText('The seed was changed.');
   await play(page, locks);
   await expect(status).toContainText('Done');
 
