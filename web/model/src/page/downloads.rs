@@ -124,19 +124,11 @@ impl Page {
         }
         let was_awaited = self.downloads.awaited().any(|awaited| awaited == part);
         if succeeded {
-            if was_awaited && matches!(self.notices.button(), Some((_, Command::RetryDownload))) {
+            let offers_retry = matches!(self.notices.button(), Some((_, Command::RetryDownload)));
+            if was_awaited && offers_retry && self.downloads.failed.is_empty() {
                 self.notices.dismiss();
             }
-            // One at a time, since each may supersede the next.
-            while let Some(index) = self
-                .downloads
-                .waiting
-                .iter()
-                .position(|(awaited, _)| *awaited == part)
-            {
-                let (_, message) = self.downloads.waiting.remove(index);
-                self.update(message);
-            }
+            self.release_messages(part);
             if matches!(part, Part::DETAILS | Part::Interpreter | Part::All) {
                 self.download_remaining_parts();
                 self.follow_other_tabs();
@@ -163,6 +155,22 @@ impl Page {
         self.notices.add_button(RETRY_BUTTON);
         self.notices.keep_until_dismissed();
         self.platform.on_downloads_finished();
+    }
+
+    /// Handles the messages that have waited for a part.
+    fn release_messages(&mut self, part: Part) {
+        // They must not supersede what the user has asked for since, which waits for another part.
+        let failed = std::mem::take(&mut self.downloads.failed);
+        let waiting = &mut self.downloads.waiting;
+        let others = Vec::from_iter(waiting.extract_if(.., |(awaited, _)| *awaited != part));
+        // One at a time, since each may supersede the next.
+        let is_due = |(awaited, _): &(Part, Message)| *awaited == part;
+        while let Some(index) = self.downloads.waiting.iter().position(is_due) {
+            let (_, message) = self.downloads.waiting.remove(index);
+            self.update(message);
+        }
+        self.downloads.waiting.extend(others);
+        self.downloads.failed.splice(..0, failed);
     }
 
     pub(super) fn retry_download(&mut self) {

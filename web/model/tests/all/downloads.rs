@@ -113,6 +113,16 @@ fn later_clicks_do_not_discard_an_action_that_waits_for_its_code() {
 }
 
 #[test]
+fn an_action_that_has_waited_does_not_discard_a_later_click() {
+    let mut tab = open_slowly("#lab=vector-clocks");
+    tab.act(&json!({ "crash": { "node": "P1" } }));
+    tab.press("?");
+    assert_eq!(tab.page.downloads.awaited().count(), 2);
+    finish_downloads(&mut tab, true);
+    assert!(tab.page.dialogs.help_open);
+}
+
+#[test]
 #[should_panic = "the page used the part `tools` without waiting for it"]
 fn the_simulated_browser_notices_code_that_was_not_downloaded() {
     let Tab { mut page, browser } = Tab::open("#lab=vector-clocks");
