@@ -56,6 +56,7 @@ test('an assignment is handed out, solved, handed in and graded', async ({ page,
   await expect(status).toContainText('Done');
 
   await button(page, 'Next').click();
+  await expect(page).toHaveURL(/guide=z-.*\.2&/);
   await frames(page);
   const [receive] = await records(page, 'receive');
   const first = await place(page, (await records(page, 'local'))[0]!.id);
