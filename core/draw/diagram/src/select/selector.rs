@@ -98,7 +98,8 @@ impl<'a> Selector<'a> {
             story: self.story,
             open: &self.open_steps(),
             closed_detail,
-            folds_opening: self.has_mere_opening(),
+            // A bar takes no more room than a fold, and says who took part.
+            folds_opening: closed_detail == StepDetail::Arrows && self.has_mere_opening(),
             has_clocks: self.base.labels != ClockLabels::None,
             pinned: &self.pinned(),
             untold: self.is_authored().then(|| self.untold()),
