@@ -366,11 +366,11 @@ impl Hints {
         if self.owners.len() > 1 || lane.status.is_some() {
             return lane.role_band();
         }
-        let role = || {
-            lane.role_band()
-                .filter(|_| matches!(self.roles, Roles::Withdrawn))
-        };
-        lane.message_band(self.changed_queues.last()?).or_else(role)
+        let message_band = lane.message_band(self.changed_queues.last()?);
+        if message_band.is_none() && matches!(self.roles, Roles::Withdrawn) {
+            return lane.role_band();
+        }
+        message_band
     }
 
     /// A broker gets the track once it has a status, or its heading no longer gives its role.

@@ -50,6 +50,9 @@ impl RunRow<'_> {
     /// Draws them behind the arrows, with a gap for each text and each mark that they pass. Call this once
     /// all texts have their places.
     pub(super) fn draw_guides(&mut self) {
+        if self.guides.is_empty() {
+            return;
+        }
         let item_count = self.painter.scene.items.len();
         let marks = self
             .spots

@@ -819,6 +819,7 @@ impl Labeller<'_> {
     /// Writes the names of bars, and what the lab says about single events.
     fn place_notes(&mut self) {
         let VerticalLayout { graph, drawing, .. } = self.layout;
+        let is_authored = drawing.is_authored();
         for (position, node) in graph.nodes.iter().enumerate() {
             let NodeKind::Mark(mark) = node.kind else {
                 continue;
@@ -844,7 +845,11 @@ impl Labeller<'_> {
                 None
             };
             // An author's sentences do not tell each request.
-            let heading = mark.column.as_ref().filter(|_| drawing.is_authored());
+            let heading = if is_authored {
+                mark.column.as_ref()
+            } else {
+                None
+            };
             let (note_font, note_cost) = match drawing.has_value(mark) {
                 true => (Font::SMALL, MISSING_CLOCK),
                 false => (Font::MUTED, MISSING_EXPLANATION),
