@@ -139,8 +139,7 @@ impl QueueNarrator {
 
     /// Replaces each id such as `p1-1` with the body of that message.
     fn with_bodies(&self, cx: &Cx<'_>, text: &str) -> String {
-        let body_of = |word: &str| {
-            let n = word.rsplit_once('-')?.1.parse().ok()?;
+        let body_of = |word: &str, n| {
             let producers = (0..)
                 .zip(&cx.ctx.roles)
                 .filter(|(_, role)| **role == "producer");
@@ -148,9 +147,8 @@ impl QueueNarrator {
             let job = self.producing_job(ids.find(|&id| id_text(cx.ctx, id) == word)?)?;
             (self.operation(cx, job).0 == "produce").then(|| quote_body(&self.body(cx, job)))
         };
-        let words = text.split(|c: char| !c.is_alphanumeric() && c != '-');
-        let bodies = Vec::from_iter(words.filter_map(|word| Some((word, body_of(word)?))));
-        replace_words(text, &bodies)
+        let bodies = wording::ids_in(text).filter_map(|(word, n)| Some((word, body_of(word, n)?)));
+        replace_words(text, &Vec::from_iter(bodies))
     }
 
     fn observe_action(&mut self, event: &mut Event<'_>) {

@@ -568,16 +568,21 @@ impl JobWriter<'_> {
     }
 }
 
+/// The words of a text that look like an id, such as `p1-1` or `b1-2`, each with its number.
+pub(super) fn ids_in(text: &str) -> impl Iterator<Item = (&str, u32)> {
+    let words = text.split(|c: char| !c.is_alphanumeric() && c != '-');
+    words.filter_map(|word| Some((word, word.rsplit_once('-')?.1.parse().ok()?)))
+}
+
 /// A text with the numbers that arrows give to receipts, in place of ids such as `b1-2`.
 pub(super) fn with_receipt_numbers(ctx: &Ctx, text: &str) -> String {
-    let receipt_of = |word: &str| {
-        let n = word.rsplit_once('-')?.1.parse().ok()?;
+    let receipt_of = |word: &str, n| {
         let brokers = 0..ctx.setup.brokers.count() as NodeId;
         let mut receipts = brokers.map(|broker| Receipt { broker, n });
         receipts.find(|&receipt| receipt_text(ctx, receipt) == word)
     };
-    let words = text.split(|c: char| !c.is_alphanumeric() && c != '-');
-    let receipts = Vec::from_iter(words.filter_map(|word| Some((word, receipt_of(word)?))));
+    let receipts = ids_in(text).filter_map(|(word, n)| Some((word, receipt_of(word, n)?)));
+    let receipts = Vec::from_iter(receipts);
     // Each broker counts its own receipts.
     let has_one_broker = receipts
         .array_windows()
