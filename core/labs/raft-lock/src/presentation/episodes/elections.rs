@@ -22,8 +22,9 @@ static IN_MINORITY: EpisodeKind =
     EpisodeKind::new("election in a minority", "elections in a minority")
         .folded_after(0)
         .expanding_group();
+/// Two show that votes can split again. Further ones would only repeat that.
 static SPLIT_VOTE: EpisodeKind = EpisodeKind::new("split vote", "split votes")
-    .folded_after(FAILURES_TOLD_SINGLY)
+    .folded_after(2)
     .failing()
     .headline()
     .expanding_group();

@@ -1,10 +1,10 @@
-//! Marks what a summary folds: connecting, creating a lock's parent node, listing its queue, and
-//! retries.
+//! Marks what a summary folds: connecting, creating a lock's parent node, listing its queue,
+//! reading the file, and retries.
 
 use super::{Cx, is_lock_node, lock_of};
 use crate::presentation::episodes::push_of;
 use crate::protocol::Zxid;
-use crate::protocol::file::FileRequest;
+use crate::protocol::file::{AccessResult, FileOp, FileRequest};
 use crate::protocol::tree::Op;
 use crate::protocol::{Message, OpError, OpResult, Push, ToClient, ToServer, Zab};
 use lightcone_protocol::SummaryHint;
@@ -14,6 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 const CONNECTING: &str = "connecting";
 const PARENT: &str = "creating the parent node";
 const LISTING: &str = "getChildren";
+const READING: &str = "reads of the file";
 
 // The streams of a client's requests.
 const TO_SERVER: u16 = 0;
@@ -64,6 +65,7 @@ impl Plumbing {
             self.mark_attempt(cx, id, message);
             self.mark_listing(cx, id, message);
             self.mark_validation(cx, id, message);
+            self.mark_read(cx, id, message);
             if let Some(first) = self.parent_trip(cx, id, message) {
                 match self.preparations.get_mut(&first) {
                     Some(preparation) => preparation.messages.push(id),
@@ -200,6 +202,20 @@ impl Plumbing {
         {
             self.mark(question, question, CONNECTING);
             self.mark(id, question, CONNECTING);
+        }
+    }
+
+    /// The file's band shows what a read returns, unless the file refuses it.
+    fn mark_read(&mut self, cx: &Cx<'_>, id: MessageId, message: &Message) {
+        if let Message::Accessed {
+            verdict: AccessResult::Accepted { .. },
+            ..
+        } = message
+            && let Some((read, Message::Access(request))) = cx.trigger()
+            && matches!(request.op, FileOp::Read)
+        {
+            self.mark(read, read, READING);
+            self.mark(id, read, READING);
         }
     }
 
