@@ -1,6 +1,7 @@
 //! Glossary terms in text, explained on hover, focus or tap.
 
 use crate::platform;
+use lightcone_diagram::scene::text::in_reading_order;
 use lightcone_guides::glossary::{Glossary, GlossaryEntry};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
@@ -53,7 +54,7 @@ impl GlossaryContext {
 
 /// A text in which the first occurrence of each term has an explanation.
 pub(crate) fn with_glossary_terms(text: impl Into<AttrValue>) -> Html {
-    let text = text.into();
+    let text = AttrValue::from(in_reading_order(&text.into()).into_owned());
     // Yew may let the browser paint before a child has received new properties, which would mix two
     // sentences. It never does so before a new child is rendered, and the key makes each text a new
     // child.

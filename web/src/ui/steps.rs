@@ -400,7 +400,7 @@ pub(crate) fn CurrentStep(
                     }
                 </p>
             } else {
-                <p>{ s.subtitle() }</p>
+                <p>{ in_reading_order(&s.subtitle()).into_owned() }</p>
             }
         </section>
     }

@@ -5,6 +5,7 @@ use crate::platform;
 use crate::ui::controls::{Dropdown, close_and_send};
 use lightcone_diagram::layout::legend::LegendSymbol;
 use lightcone_diagram::scene::footer::{Footer, HiddenEntry};
+use lightcone_diagram::scene::text::in_reading_order;
 use lightcone_diagram::scene::theme::Theme;
 use lightcone_model::page::command::Command;
 use lightcone_model::session::VisibilityEdit;
@@ -37,7 +38,7 @@ pub(crate) fn Legend(
         <div class="diagram-legend">
             <div role="group" aria-label="Legend">{ for footer.legend.iter().map(entry) }</div>
             <p>
-                <span>{ footer.note.remarks.join(" ") }</span>
+                <span>{ in_reading_order(&footer.note.remarks.join(" ")).into_owned() }</span>
                 { hidden_menu(&footer.note.hidden, on_command) }
             </p>
         </div>

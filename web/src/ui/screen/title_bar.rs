@@ -7,6 +7,7 @@ use crate::ui::controls::{Dropdown, menu_item, send};
 use crate::ui::diagram::SearchField;
 use crate::ui::steps::{edit_action_button, edit_target};
 use lightcone_base::format::identifier_to_words;
+use lightcone_diagram::scene::text::in_reading_order;
 use lightcone_model::Model;
 use lightcone_model::features::branches::BranchCommand;
 use lightcone_model::features::experiment::ExperimentCommand;
@@ -181,7 +182,7 @@ fn description(s: &Session, on_command: &Callback<Command>) -> Html {
             <span
                 title={s.has_running_subtitle().then(|| subtitle.clone())}
             >
-                { &subtitle }
+                { in_reading_order(&subtitle).into_owned() }
             </span>
         </p>
     }
