@@ -4,6 +4,7 @@ use crate::session::{Document, RunKey, ScenarioCacheKey, Session, View, Viewer};
 use lightcone_diagram::{Axis, Choices, DetailLevel, KeptLanes, Selection, plan};
 use lightcone_scenario::Element;
 use lightcone_trace::{NodeId, RecordId};
+use std::cell::OnceCell;
 
 /// Everything that a plan depends on.
 #[derive(PartialEq)]
@@ -19,6 +20,8 @@ pub(super) struct Plan {
     key: PlanKey,
     /// With the idle lanes that the screen adds.
     selection: Selection,
+    /// Whether an overview draws less. Export asks on each render, and the answer takes a second plan.
+    has_shorter_overview: OnceCell<bool>,
 }
 
 impl Session {
@@ -78,16 +81,19 @@ impl Session {
 
     /// An overview changes nothing if a fault interrupts every kind of round.
     fn has_shorter_overview(&self) -> bool {
-        let (Some((run, index)), Some(current)) = (self.forecast_of_run(), self.current_plan())
+        let (Some((run, index)), Some(current), Some(kept)) =
+            (self.forecast_of_run(), self.current_plan(), &self.view.plan)
         else {
             return false;
         };
-        let choices = Choices {
-            detail: DetailLevel::Overview,
-            ..self.choices()
-        };
-        let overview = plan(run, index, self.view.story.episodes(), &choices);
-        overview.plan != current.plan || overview.lanes.joined != current.lanes.joined
+        *kept.has_shorter_overview.get_or_init(|| {
+            let choices = Choices {
+                detail: DetailLevel::Overview,
+                ..self.choices()
+            };
+            let overview = plan(run, index, self.view.story.episodes(), &choices);
+            overview.plan != current.plan || overview.lanes.joined != current.lanes.joined
+        })
     }
 
     /// Whether the rows draw rounds as bars.
@@ -187,6 +193,10 @@ impl Viewer<'_> {
             }
             None => unplanned(self, choices),
         };
-        self.view_mut().plan = Some(Plan { key, selection });
+        self.view_mut().plan = Some(Plan {
+            key,
+            selection,
+            has_shorter_overview: OnceCell::new(),
+        });
     }
 }
