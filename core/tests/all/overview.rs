@@ -112,10 +112,11 @@ fn the_default_figure_of_a_changed_run_tells_its_story() {
         "Raft lock manager. Network: delays of 8 to 16 ms. Seed 4.",
         "23 failed elections",
         "No: term is 25",
-        "Leader, term 27",
     ] {
         assert!(texts.contains(&text), "{text} is not among {texts:?}");
     }
+    // A state may be written on two lines.
+    assert!(texts.join(" ").contains("Leader, term 27"), "{texts:?}");
     assert!(texts.contains(&"Five servers. S5 leads in term 27, and client_A holds lock a."));
 }
 

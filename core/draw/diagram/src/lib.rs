@@ -69,5 +69,6 @@ pub use select::pointer::{CutLine, Pointer};
 pub use select::selection::{Background, Selection};
 pub use select::steps::{KeyEvent, ResolvedSteps, Rewriting, ScriptedSteps};
 pub use select::transcript::{Transcript, TranscriptArrow, TranscriptNote, record_note};
+pub use select::wording::Wording;
 pub use select::words::{PhraseLog, Words};
 pub use write::damage::{Repaint, Scroll};

@@ -8,7 +8,7 @@ use crate::index::DiagramIndex;
 use crate::index::axis::Axis;
 use crate::layout::fit::page::{ROWS_MARKS_MAX, rank};
 use crate::layout::fit::{FigureRequest, FigureSize, Fitter};
-use crate::layout::framing::is_clean_row;
+use crate::layout::framing::wording_for_one_row;
 use crate::layout::preset::FigurePreset;
 use crate::layout::view::DiagramView;
 use crate::scene::geometry::Orientation;
@@ -18,6 +18,7 @@ use crate::select::pointer::Pointer;
 use crate::select::selection::Selection;
 use crate::select::selector::Selector;
 use crate::select::source::Source;
+use crate::select::wording::Wording;
 use entry::fit_selection;
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, builder_for_clocks};
@@ -33,13 +34,25 @@ const BESIDE_SCRIPT_WIDTH_PX: f32 = 692.0;
 const PROCESSES_MAX: usize = 16;
 /// What remains of a summary with more marks is too slow to lay out as rows.
 const SUMMARY_MARKS_MAX: usize = 10_000;
+/// No row has room for more marks.
+const ROW_MARKS_MAX: usize = 300;
 
 /// What is drawn of a run that has been simulated to its end. `story` is written for the chosen clocks.
 pub fn plan(run: &Run, index: &DiagramIndex, story: &Arc<Story>, choices: &Choices) -> Selection {
     let selector = Selector::new(run, index, story, choices);
-    let summary = selector.summary();
+    let mut summary = selector.summary();
+    let may_have_one_row = matches!(
+        choices.detail,
+        DetailLevel::Automatic | DetailLevel::Summary
+    );
+    let wording = may_have_one_row
+        .then(|| one_row(&selector, &summary))
+        .flatten();
+    summary.wording = wording.unwrap_or_default();
     let has_rows = choices.detail.has_rows()
-        || (choices.detail == DetailLevel::Automatic && prefers_rows(&selector, &summary));
+        || (choices.detail == DetailLevel::Automatic
+            && wording.is_none()
+            && may_have_rows(run, &summary));
     let rows = has_rows.then(|| plan_rows(&selector, &summary));
     rows.flatten().unwrap_or(summary).with_overrides(run, index)
 }
@@ -52,19 +65,25 @@ pub fn automatic_detail(
     choices: &Choices,
 ) -> DetailLevel {
     let selector = Selector::new(run, index, story, choices);
-    match prefers_rows(&selector, &selector.summary()) {
+    let summary = selector.summary();
+    match may_have_rows(run, &summary) && one_row(&selector, &summary).is_none() {
         true => DetailLevel::Rows,
         false => DetailLevel::Summary,
     }
 }
 
-fn prefers_rows(selector: &Selector, summary: &Selection) -> bool {
+fn may_have_rows(run: &Run, summary: &Selection) -> bool {
+    run.names().len() <= PROCESSES_MAX && !summary.excerpt.events.is_empty()
+}
+
+/// The wording with which a summary is clean in one row. `None` if rows would be better.
+fn one_row(selector: &Selector, summary: &Selection) -> Option<Wording> {
     let Selector { run, index, .. } = *selector;
-    if run.names().len() > PROCESSES_MAX || summary.excerpt.events.is_empty() {
-        return false;
-    }
-    if summary.is_tangled || selector.joins_subject() {
-        return true;
+    if summary.is_tangled
+        || selector.joins_subject()
+        || summary.drawing(run, index, ROW_MARKS_MAX).is_dense
+    {
+        return None;
     }
 
     let width = match run.scenario().last_script() {
@@ -77,8 +96,10 @@ fn prefers_rows(selector: &Selector, summary: &Selection) -> bool {
         height: width,
         ..DiagramView::whole(width, 0, 0.0, 1.0)
     };
+    // The lanes' names need room for their chevrons.
+    view.cursor.now_us = Some(0);
     view.selection.add_idle_lanes(run, index, None);
-    !is_clean_row(Source::new(run, index), &view)
+    wording_for_one_row(Source::new(run, index), view)
 }
 
 /// `None` if the run is too long for rows. A short one does not need this, so it stays out of the

@@ -21,4 +21,5 @@ pub(crate) mod steps;
 pub(crate) mod times;
 pub(crate) mod transcript;
 pub(crate) mod values;
+pub(crate) mod wording;
 pub(crate) mod words;

@@ -1,8 +1,8 @@
 //! The pieces of the layout: footprints, labels, names, marks and clocks.
 
 use crate::common::{framed_view, run_builtin_with_index};
-use lightcone_diagram::layout::painter::footprint::{Footprint, FootprintIndex};
 use lightcone_diagram::layout::painter::{Font, LabelPlacer, shorten_names};
+use lightcone_diagram::layout::placement::footprint::{Footprint, FootprintIndex};
 use lightcone_diagram::scene::marks::{arrowhead, mark_shapes};
 use lightcone_diagram::scene::{Rect, Shape};
 use lightcone_diagram::{DiagramView, Orientation, lay_out, mark_changes};
@@ -40,7 +40,7 @@ const BOUNDS: Rect = Rect {
 #[test]
 fn labels_avoid_lines_and_each_other() {
     let mut placer = LabelPlacer::new(BOUNDS);
-    placer.add_line((0.0, 0.0), (100.0, 100.0), 1.0, 0);
+    placer.add_line((0.0, 0.0), (100.0, 100.0));
     let on_line = Rect {
         x: 40.0,
         y: 40.0,
@@ -53,8 +53,11 @@ fn labels_avoid_lines_and_each_other() {
         w: 20.0,
         h: 10.0,
     };
-    let mut place =
-        |places: &[Rect]| placer.place(&mut places.iter().map(|rect| (*rect, 0.0)), 2.0);
+    let mut place = |places: &[Rect]| {
+        let (rect, _) = placer.cheapest(&mut places.iter().map(|rect| (*rect, 0.0)), 2.0)?;
+        placer.reserve(rect);
+        Some(rect)
+    };
     assert_eq!(place(&[on_line, beside]), Some(beside));
     assert_eq!(
         place(&[beside, on_line]),
@@ -72,14 +75,13 @@ proptest! {
         fraction in 0.0..1.0_f32,
         reach in 1.0..150.0_f32,
     ) {
-        let mut placer = LabelPlacer::new(BOUNDS);
-        placer.add_line(from, to, 1.0, 7);
+        let mut placer = LabelPlacer::new(BOUNDS.padded(200.0, 10.0));
+        placer.add_line(from, to);
         let x = from.0 + (to.0 - from.0) * fraction;
         let y = from.1 + (to.1 - from.1) * fraction;
         let rect = Rect::around((x, y), reach, 4.0);
-        prop_assert_eq!(placer.crossings(&rect, None), 1.0);
-        prop_assert_eq!(placer.crossings(&rect, Some(7)), 0.0);
-        prop_assert_eq!(placer.crossings(&Rect { y: 101.0, ..rect }, None), 0.0);
+        prop_assert_eq!(placer.cover(&rect), 1.0);
+        prop_assert_eq!(placer.cover(&Rect { y: 101.0, ..rect }), 0.0);
     }
 }
 

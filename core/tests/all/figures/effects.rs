@@ -132,7 +132,7 @@ fn the_leader_takes_part_in_a_commit() {
         PAGE,
     );
     let leader_x = scene.lanes[2];
-    let granted_y = heights(&scene, "Holds the lock")[0];
+    let granted_y = heights(&scene, "Holds")[0];
     let is_in_bar = |bar: &Rect| bar.y < granted_y && (bar.x..right(bar)).contains(&leader_x);
     let mut arrows = scene.arrows.iter();
     assert!(
@@ -216,10 +216,10 @@ fn nothing_waits_below_its_delivery() {
     let scene = scene(
         "lab total-order; delay P1 P3 40; at 0: P1 multicast \"deposit 50\"; \
          at 5: P3 multicast \"add 10% interest\"",
-        PAGE,
+        DOWN,
     );
     let tags = places(&scene, |text| {
-        text.ends_with("waits") && !text.contains(':')
+        (text.ends_with("waits") && !text.contains(':')) || text == "Waiting"
     });
     assert!(!tags.is_empty());
     for tag in tags {

@@ -1,8 +1,9 @@
 //! The note under a figure follows from what the figure draws.
 
 use super::effects::{DOWN, scripted};
+use super::overlapping_runs::overlapping_scenario_json;
 use super::paper::{PAGE, figure};
-use crate::common::{for_sampled_scenarios, run_builtin_with_index};
+use crate::common::{for_sampled_scenarios, run_builtin_with_index, run_with_index};
 use lightcone_core::engine::Run;
 use lightcone_core::trace::{RecordId, RecordKind};
 use lightcone_diagram::scene::{Scene, Shape, ShapeOwner};
@@ -69,6 +70,8 @@ fn a_kind_of_message_is_never_both_an_arrow_and_a_bar() {
         "lab total-order; set processes=4; P1 multicast A; P2 multicast B; P3 multicast C",
     );
     check("three multicasts", &run, &index);
+    let (run, index) = run_with_index(&overlapping_scenario_json("zk-lock", 3));
+    check("overlapping locks", &run, &index);
     assert!(closed_count > 0);
 }
 

@@ -63,11 +63,13 @@ fn waiting_has_one_wording() {
         DOWN,
     );
     let is_tag = |text: &str| text.to_lowercase().contains("wait") && !text.ends_with('.');
+    let tags = wordings(&scene, is_tag);
+    // Either each tag names what waits, or none does.
     assert!(
-        wordings(&scene, is_tag).len() <= 1,
-        "{:?}",
-        wordings(&scene, is_tag)
+        tags == ["Waiting"] || !tags.contains(&"Waiting"),
+        "{tags:?}"
     );
+    assert!(!tags.is_empty());
 }
 
 #[test]

@@ -320,7 +320,7 @@ fn pages_repeat_the_names_and_lose_no_text() {
     };
     let figure = figure(&run, &index, request);
     let overflow = figure.overflow().unwrap();
-    let height = height_mm(&figure.scene).ceil();
+    let height = height_mm(&figure.scene).round();
     assert!(
         overflow.starts_with(&format!(
             "the figure is {height} mm tall, which is more than 70 mm; steps 1 to"

@@ -294,13 +294,9 @@ impl Page {
             view.selection.excerpt.events.clear();
         }
         // A paused diagram is laid out afresh, so that no label lies on an arrow in a screenshot.
-        if view.is_timeline() && session.player.playback.is_playing() {
-            view.cursor.earlier_labels = Some(self.canvases.scene.painted.borrow().labels.clone());
-        }
+        view.cursor.is_playing = view.is_timeline() && session.player.playback.is_playing();
         let question = &session.view.question;
         let mut scene = question.lay_out(session.run(), session.index(), &view, session.frame());
-        // A compared run has other messages.
-        view.cursor.earlier_labels = None;
         session
             .view
             .selection

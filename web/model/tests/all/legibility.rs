@@ -272,10 +272,11 @@ fn a_phone_shows_the_transactions_and_states_of_a_whole_run() {
         words.retain(|(rect, _)| rect.contains((rect.x, scene.lanes[lane])));
         Vec::from_iter(words.into_iter().map(|(_, word)| word))
     };
-    assert_eq!(words_on(0), ["I", "E", "M", "S", "I"]);
-    // An arrow crosses the last band, so its letter stands above it.
-    let mut words = texts(&scene, |item| item.clipped);
-    words.retain(|(rect, word)| rect.y + rect.h < scene.lanes[0] && *word == "S");
-    assert_eq!(words.len(), 1);
-    assert_eq!(words_on(3), ["Rd", "Rd", "Upgr", "RdX", "Rd"]);
+    // A letter whose band is too short or is crossed stands above it.
+    let mut letters = texts(&scene, |item| item.clipped);
+    letters.retain(|(rect, word)| rect.y < scene.lanes[0] && ["M", "E", "S", "I"].contains(word));
+    letters.sort_by(|a, b| a.0.x.total_cmp(&b.0.x));
+    let letters = Vec::from_iter(letters.into_iter().map(|(_, letter)| letter));
+    assert_eq!(letters, ["I", "E", "M", "S", "I", "S"]);
+    assert_eq!(words_on(3), ["BusRd", "BusRd", "Upgr", "RdX", "BusRd"]);
 }

@@ -6,8 +6,9 @@ use crate::helpers::pause_at_ms;
 use crate::random_changes::act;
 use crate::tab::Tab;
 use lightcone_base::random::Rng;
+use lightcone_diagram::scene::geometry::{distance, lerp};
 use lightcone_diagram::scene::theme::ColourRole;
-use lightcone_diagram::scene::{Point, Scene, SceneItem, Shape, ShapeOwner};
+use lightcone_diagram::scene::{LabelHitbox, Point, Scene, SceneItem, Shape, ShapeOwner};
 use lightcone_diagram::{
     Caption, Choices, DetailLevel, DiagramIndex, FigurePreset, FigureRequest, FigureSize,
     Orientation, RunFigure, fit_figure, lay_out,
@@ -96,6 +97,44 @@ fn chips(scene: &Scene) -> Vec<String> {
     let mut words = Vec::from_iter(words.map(String::from));
     words.sort();
     words
+}
+
+/// Each text with the position of its first line. A label may be written on two.
+fn labels(scene: &Scene) -> Vec<(Point, String)> {
+    let lines = Vec::from_iter(texts(scene));
+    let labels = lines.chunk_by(|(first, above, _), (second, below, _)| {
+        first.ink == second.ink && (distance(*above, *below) - 12.5).abs() < 0.01
+    });
+    let joined = |lines: &[(&SceneItem, Point, &str)]| {
+        let texts = Vec::from_iter(lines.iter().map(|(.., text)| *text));
+        (lines[0].1, texts.join(" "))
+    };
+    labels.map(joined).collect()
+}
+
+/// The different labels of the arrows. One that repeats may be left out.
+fn arrow_words(scene: &Scene) -> BTreeSet<String> {
+    let labels = labels(scene);
+    let text_of = |hitbox: &LabelHitbox| {
+        let middle = lerp(hitbox.line.0, hitbox.line.1, 0.5);
+        let nearest = labels
+            .iter()
+            .min_by_key(|(at, _)| distance(*at, middle) as u32);
+        nearest.unwrap().1.clone()
+    };
+    scene.labels.iter().map(text_of).collect()
+}
+
+/// The texts that are a wording of some state of the run.
+fn state_words(tab: &Tab, scene: &Scene) -> BTreeSet<String> {
+    let session = tab.session();
+    let (index, trace) = (session.index(), session.run().trace());
+    let states = (0..session.run().position())
+        .filter_map(|id| index.band_hint(trace.record(id).node, id + 1))
+        .flat_map(|band| &band.wordings);
+    let states = BTreeSet::from_iter(states);
+    let written = labels(scene).into_iter().map(|(_, text)| text);
+    written.filter(|text| states.contains(text)).collect()
 }
 
 /// The vector clocks, which are written in pieces where an entry is bold.
@@ -189,6 +228,20 @@ fn assert_same(tab: &Tab, on_screen: &Scene, figure: &RunFigure, context: &str) 
     );
 
     assert_eq!(chips(&figure.scene), chips(on_screen), "{context}");
+    // Along an axis, a box on the bus has the words of a transaction's arrows.
+    let is_turned = figure.scene.orientation != on_screen.orientation;
+    if !is_turned || tab.session().lab().spec().id != "mesi" {
+        assert_eq!(
+            arrow_words(&figure.scene),
+            arrow_words(on_screen),
+            "{context}"
+        );
+    }
+    assert_eq!(
+        state_words(tab, &figure.scene),
+        state_words(tab, on_screen),
+        "{context}"
+    );
     // A clock without room is counted in the note.
     let has_vectors = tab.session().view.detail.clock_labels() == ClockLabels::Vector;
     if has_vectors && figure.scene.clockless + on_screen.clockless == 0 {

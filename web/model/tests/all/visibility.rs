@@ -152,11 +152,10 @@ fn o_expands_and_collapses_a_gap_in_the_time_axis() {
     let mut tab = Tab::open("#lab=raft-lock&scenario=first-election&r=0");
     tab.run(Command::Player(PlayerCommand::SeekEvent(206)));
     tab.run(ViewCommand::FollowCursor.into());
-    let send = records(&tab, "send").pop().unwrap();
-    let collapsed = tab.scene().clone();
-    let (x, _) = locate(&tab, &send);
+    let scale = |tab: &Tab| tab.session().diagram_view(800.0, 400.0).scale.unwrap();
+    let collapsed = (scale(&tab), tab.scene().clone());
     tab.press("o");
-    assert!(*tab.scene() != collapsed);
+    assert!(scale(&tab) != collapsed.0 && *tab.scene() != collapsed.1);
     tab.press("o");
-    assert!((locate(&tab, &send).0 - x).abs() < 1.0);
+    assert!(scale(&tab) == collapsed.0);
 }

@@ -1,27 +1,19 @@
-//! Joins the bands whose differences a figure has no room for.
+//! Joins the bands whose differences say little.
 
 use crate::index::BandStart;
 use lightcone_trace::hints::{BandHint, Hue};
 use std::sync::Arc;
-
-/// Joins idle bands in a row that have the same shortest wording, such as those of a follower in
-/// several terms.
-pub(crate) fn merge_idle_bands(starts: &[BandStart]) -> Vec<BandStart> {
-    merge_similar_bands(starts, |band| band.hue == Hue::Grey)
-}
 
 /// Whether two bands are idle, and are joined where room is short.
 pub(crate) fn look_alike(first: &BandStart, second: &BandStart) -> bool {
     merge_idle_bands(&[first.clone(), second.clone()]).len() == 1
 }
 
-/// Joins bands in a row that `may_merge`, if they look alike and have the same shortest wording.
-pub(crate) fn merge_similar_bands(
-    starts: &[BandStart],
-    may_merge: fn(&BandHint) -> bool,
-) -> Vec<BandStart> {
+/// Joins idle bands in a row that have the same shortest wording, such as those of a follower in
+/// several terms.
+pub(crate) fn merge_idle_bands(starts: &[BandStart]) -> Vec<BandStart> {
     let look = |start: &BandStart| {
-        let band = start.band.as_deref().filter(|band| may_merge(band))?;
+        let band = start.band.as_deref().filter(|band| band.hue == Hue::Grey)?;
         Some((band.hue, band.shape, band.wordings.last()?.clone()))
     };
     let merge = |similar: &[BandStart]| match look(&similar[0]) {

@@ -4,26 +4,30 @@
 mod background;
 mod bars;
 mod cut;
+mod draft;
 mod events;
 mod footer;
 mod guides;
 mod headings;
+mod labels;
 mod lane_names;
 mod messages;
 mod partitions;
 mod projection;
-mod routing;
 mod ruler;
 mod steps;
 mod upcoming;
 mod violations;
 
+pub(crate) use bars::FOLD_PX;
+pub(crate) use draft::Draft;
 pub(crate) use upcoming::ring_upcoming_event;
 
 use crate::layout::figure::RunFigure;
 use crate::layout::legend::add_footer_of_view;
 use crate::layout::painter::{
-    BandSpan, LANE_MARGIN, MarkSpot, Painter, RIGHT_MARGIN, RULER_HEIGHT, Strip, fit_lanes,
+    ArrowLine, BandSpan, LANE_MARGIN, MarkSpot, Painter, RIGHT_MARGIN, RULER_HEIGHT, Strip,
+    fit_lanes,
 };
 use crate::layout::sheet;
 use crate::layout::view::DiagramView;
@@ -57,8 +61,6 @@ const OFF_SCREEN: f32 = -1_000.0;
 /// readers cannot zoom in.
 const MARKS_MAX: usize = 3_000;
 pub(crate) const EXPORT_MARKS_MAX: usize = selection::MARKS_MAX;
-/// With more arrows than this, all stay straight, since curves would only add to the clutter.
-pub(crate) const ROUTED_ARROWS_MAX: usize = 120;
 
 /// The height of a diagram whose lanes are `spacing` pixels apart.
 pub(crate) fn height_for(lanes: usize, spacing: f32) -> f32 {
@@ -117,7 +119,7 @@ pub(crate) fn lay_out_along_axis(source: Source, view: &DiagramView) -> Scene {
     let moment = source.moment();
     let draw_rows = |height: f32| {
         let row_height = height / f32::from(rows);
-        let draw = |row: u8| RunRow::new(source, view, &moment, row, row_height).draw();
+        let draw = |row: u8| draw_row(source, view, &moment, row, row_height);
         sheet::stack(&mut (0..rows).map(draw))
     };
 
@@ -167,10 +169,12 @@ struct RunRow<'a> {
     view: &'a DiagramView,
     moment: &'a Moment,
     projection: Projection<'a>,
-    drawing: Drawing<'a>,
+    drawing: &'a Drawing<'a>,
     painter: Painter,
     plot: Rect,
     is_last_row: bool,
+    /// Whether it is only measured, for a [`Draft`].
+    is_draft: bool,
     /// The place of each of the drawing's marks.
     spots: Vec<MarkSpot>,
     bands: Vec<BandSpan>,
@@ -184,48 +188,57 @@ struct RunRow<'a> {
     backdrop_len: usize,
 }
 
+/// What the names and the ruler leave of a row.
+fn plot_of(view: &DiagramView, lanes: &Lanes, height: f32) -> Rect {
+    // With time downwards, the footer takes its room from the axis.
+    let (breadth, top, footer_px) = match view.orientation {
+        Orientation::Down => (view.width, VERTICAL_RULER_WIDTH, view.height - height),
+        Orientation::Right => (height, RULER_HEIGHT, 0.0),
+    };
+    Rect {
+        x: lane_names::names_extent(lanes, view),
+        y: top,
+        w: (axis_length(lanes, view) - footer_px).max(1.0),
+        h: (breadth - top - 2.0).max(1.0),
+    }
+}
+
+fn draw_row(source: Source, view: &DiagramView, moment: &Moment, row: u8, height: f32) -> Scene {
+    // The axis decides which records fall into this row.
+    let plot = plot_of(view, &view.lanes(source), height);
+    let is_wrapped = view.rows > 1 && view.orientation == Orientation::Right;
+    let projection = Projection::new(
+        source.times(),
+        view,
+        plot.x,
+        plot.w,
+        is_wrapped.then_some(row),
+    );
+    let drawing = view.drawing_of(source, projection.records(), marks_max(view));
+    let mut run_row = RunRow::new(source, view, moment, projection, &drawing, plot, height);
+    run_row.is_last_row = !is_wrapped || row + 1 == view.rows;
+    run_row.draw()
+}
+
 impl<'a> RunRow<'a> {
     fn new(
         source: Source<'a>,
         view: &'a DiagramView,
         moment: &'a Moment,
-        row: u8,
+        projection: Projection<'a>,
+        drawing: &'a Drawing<'a>,
+        mut plot: Rect,
         height: f32,
     ) -> RunRow<'a> {
-        let times = source.times();
-        let lanes = view.lanes(source);
-        let is_vertical = view.orientation == Orientation::Down;
-
-        // The plot is what the names and the ruler leave.
-        let (breadth, top) = if is_vertical {
-            (view.width, VERTICAL_RULER_WIDTH)
-        } else {
-            (height, RULER_HEIGHT)
-        };
-        // With time downwards, the footer takes its room from the axis.
-        let footer_px = if is_vertical {
-            view.height - height
-        } else {
-            0.0
-        };
-        let mut plot = Rect {
-            x: lane_names::names_extent(&lanes, view),
-            y: top,
-            w: (axis_length(&lanes, view) - footer_px).max(1.0),
-            h: (breadth - top - 2.0).max(1.0),
-        };
-
-        // The axis decides which records fall into this row.
-        let is_wrapped = view.rows > 1 && !is_vertical;
-        let projection = Projection::new(times, view, plot.x, plot.w, is_wrapped.then_some(row));
-        let drawing = view.drawing_of(source, projection.records(), marks_max(view));
-
-        let spare_px = breadth - row_height(&lanes, READABLE_LANE_SPACING);
-        let violation_rows = ViolationRow::all(source, &view.selection, plot.w, spare_px);
+        let lanes = &drawing.lanes;
+        let breadth = plot.bottom() + 2.0;
+        let spare_px = breadth - row_height(lanes, READABLE_LANE_SPACING);
+        let width = plot.w.min(axis_length(lanes, view));
+        let violation_rows = ViolationRow::all(source, &view.selection, width, spare_px);
         plot.h = (plot.h - ViolationRow::height_of(&violation_rows)).max(1.0);
 
         // Spread the lanes over the plot. A process with several tracks is located at their middle.
-        let track_spacing = track_spacing(&lanes, plot.h);
+        let track_spacing = track_spacing(lanes, plot.h);
         let strips: Vec<Strip> = lanes.all.iter().map(strip_of).collect();
         let (lane_ys, lane_spacing) = fit_lanes(
             &strips,
@@ -239,7 +252,13 @@ impl<'a> RunRow<'a> {
         let process_ys = (0..lanes.process_count()).map(y_of).collect();
 
         let size = (view.width, height);
-        let mut painter = Painter::new(size, plot, plot.padded(7.0, 1.0), lane_ys, lane_spacing);
+        // Labels may reach into the margin under the ruler's numbers.
+        let bounds = Rect {
+            y: plot.y - 4.0,
+            h: plot.h + 5.0,
+            ..plot.padded(7.0, 0.0)
+        };
+        let mut painter = Painter::new(size, plot, bounds, lane_ys, lane_spacing);
         painter.scene = Scene {
             lanes: process_ys,
             clip: Some(Rect {
@@ -256,9 +275,8 @@ impl<'a> RunRow<'a> {
         painter.track_spacing = track_spacing;
         painter.piles_marks = !view.selection.folded || projection.scale.is_none();
 
-        let is_last_row = !is_wrapped || row + 1 == view.rows;
         RunRow {
-            times,
+            times: source.times(),
             view,
             moment,
             projection,
@@ -266,7 +284,8 @@ impl<'a> RunRow<'a> {
             drawing,
             painter,
             plot,
-            is_last_row,
+            is_last_row: true,
+            is_draft: false,
             spots: Vec::new(),
             bands: Vec::new(),
             sides: Vec::new(),
@@ -276,92 +295,60 @@ impl<'a> RunRow<'a> {
         }
     }
 
-    /// The order matters twice: later shapes cover earlier ones, and earlier labels get the better
-    /// places.
+    /// Later shapes cover earlier ones.
     fn draw(mut self) -> Scene {
-        if self.painter.is_vertical() && self.painter.track_spacing.is_some() {
-            // The names of the tracks reach up to the plot.
-            self.painter.placer.reserve(Rect {
-                x: 0.0,
-                w: self.plot.x,
-                ..self.plot
-            });
-        }
-
         self.draw_ruler();
-        self.draw_partitions();
-        self.draw_lanes();
-        self.outline_partitions();
-        self.draw_folds();
+        self.collect_sides();
+        self.collect_all_bands();
+        self.draw_backdrop();
         self.backdrop_len = self.painter.scene.items.len();
+
+        // Arrows end at marks, so the marks need their places first, although they lie on top.
+        let mut lines = Vec::new();
+        if !self.drawing.is_dense {
+            self.place_marks();
+            lines = self.arrow_lines();
+        }
+        // While a run plays, an arrow that grows would push labels around, and its own label would turn.
+        let is_growing = |line: &ArrowLine| self.view.cursor.is_playing && line.hitbox.in_flight;
+        let still = lines.iter().position(is_growing).unwrap_or(lines.len());
+        let mut sketch = self.sketch(&lines[..still]);
+        let placement = sketch.place(&mut lines[..still]);
+        self.move_chips(&sketch, &placement);
 
         if self.drawing.is_dense {
             self.draw_density();
-            self.label_partitions();
-            self.draw_hinted_cuts();
-            self.label_bands();
         } else {
-            self.draw_events();
+            self.draw_events(&lines);
         }
+        self.draw_hinted_cuts();
+        // On screen, the cut's handles lie on top.
+        if self.view.footer {
+            self.draw_cut();
+        }
+        self.write_labels(&sketch, &placement, &lines);
 
         self.write_note();
         self.add_cursor_line();
         self.draw_guides();
-        // On screen, the cut's handles lie on top.
-        if !self.view.footer || self.drawing.is_dense {
+        if !self.view.footer {
             self.draw_cut();
         }
         self.draw_lane_names();
         self.painter.finish()
     }
 
-    /// Draws the arrows and marks, and then their labels.
-    fn draw_events(&mut self) {
-        self.painter.has_fixed_wordings = self.view.rows > 1;
-
-        self.painter
-            .earlier_labels
-            .clone_from(&self.view.cursor.earlier_labels);
-
-        // Arrows end at marks, so the marks need their places first, although they lie on top.
-        self.place_marks();
-        let mut lines = self.arrow_lines();
-        self.keep_arrows_off_marks(&mut lines);
-        self.painter.reserve_marks(&self.spots);
-        self.highlight(&lines);
-        let rounds = self.painter.draw_arrows(&lines);
+    fn draw_events(&mut self, lines: &[ArrowLine]) {
+        self.highlight(lines);
+        self.painter.draw_arrows(lines);
         self.draw_solid_bands();
         self.locate_boots();
         self.draw_bars();
         self.draw_marks();
-        self.draw_messages_in_transit(&lines);
-
-        self.label_partitions();
-        self.reserve_step_lines();
-        self.draw_hinted_cuts();
-        if self.view.footer {
-            self.draw_cut();
-        }
-
-        // The labels that can move least choose their places first.
-        if self.projection.scale.is_some() {
-            self.label_bands();
-            self.draw_clocks();
-        } else {
-            // A linear axis has made no room for either, and a word can be shortened.
-            self.draw_clocks();
-            self.label_bands();
-        }
-        self.draw_values();
-        self.draw_selection_letters();
-        let shown_callouts = self.draw_steps();
+        self.draw_messages_in_transit(lines);
+        self.mark_steps(lines);
         self.draw_violations();
-        self.label_bars();
-        self.painter.label_narrow_bands();
-        self.painter.label_arrows(&lines, &rounds);
-        self.draw_notes(&shown_callouts);
-
-        self.describe_symbols(&lines);
+        self.describe_symbols(lines);
     }
 
     fn is_in_row(&self, x: f32) -> bool {

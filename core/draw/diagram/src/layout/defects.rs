@@ -2,7 +2,7 @@
 //!
 //! It looks only at the shapes and their owners, so it judges every layout alike.
 
-use crate::layout::painter::footprint::{Footprint, FootprintIndex};
+use crate::layout::placement::footprint::{Footprint, FootprintIndex};
 use crate::scene::geometry::{centre, distance};
 use crate::scene::text::text_width;
 use crate::scene::theme::ColourRole;
@@ -57,12 +57,6 @@ impl Defects {
     pub fn misleading(&self) -> usize {
         self.arrows_through_marks + self.hidden_ends + self.covered_texts + self.misplaced_labels
     }
-}
-
-/// The marks that a foreign arrow touches.
-pub(crate) fn touched_marks(scene: &Scene) -> BTreeSet<RecordId> {
-    let touches = Inspector::new(scene).touches().into_iter();
-    set_of(touches.map(|(_, mark)| mark))
 }
 
 fn count_missing(scene: &Scene, told: &[RecordId]) -> usize {

@@ -4,12 +4,11 @@
 pub(crate) mod page;
 
 use crate::layout::axis::{
-    EXPORT_MARKS_MAX, FOOTER_PX, axis_length, lay_out, row_height, violations_height,
+    Draft, EXPORT_MARKS_MAX, FOOTER_PX, axis_length, lay_out, row_height, violations_height,
 };
 use crate::layout::caption::OmittedTexts;
 use crate::layout::preset::{FigurePreset, SLIDE_ZOOMS};
 use crate::layout::rows::{Paper, Style};
-use crate::layout::scale::AxisScale;
 use crate::layout::scale::{LabelRoom, Spacing};
 use crate::layout::view::{DiagramView, Mode};
 use crate::scene::geometry::Orientation;
@@ -22,7 +21,6 @@ use crate::select::source::Source;
 use crate::select::times::Axis;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
-use std::collections::BTreeMap;
 use std::ops::Range;
 
 /// A figure fits on an A4 page with its caption.
@@ -33,15 +31,17 @@ const AXIS_SHARE_OF_PAGE: f32 = 0.7;
 const FILL_MAX: f32 = 0.97;
 const FILL_PREFERRED: f32 = 0.78;
 /// How much wider than its widest canvas a slide gets, if its clocks have no room.
-const CROWDED_SLIDE_ZOOMS: [f32; 4] = [1.15, 1.3, 1.5, 1.75];
+const CROWDED_SLIDE_ZOOMS: [f32; 5] = [1.15, 1.3, 1.5, 1.75, 2.0];
 /// Estimates of the height of a caption's title, and of each of its lines of steps.
 const CAPTION_PX: [f32; 2] = [26.0, 21.0];
 /// A figure whose range the user has chosen wraps onto at most this many rows.
 const ROWS_MAX: u8 = 40;
 /// A figure rather takes many pages than drops a clock.
 const CLOCK_ROWS_MAX: u8 = 250;
-/// How many canvases are tried after one on which a clock has found no room.
-const FURTHER_CANVASES_MAX: usize = 4;
+/// The most canvases that are tried, from the first that seems to fit.
+const CANVASES_TRIED_MAX: usize = 16;
+/// The most rows that a figure adds to the first of those.
+const FURTHER_ROWS_MAX: u8 = 4;
 const WIDTH_DEFAULT: f32 = 1_200.0;
 /// The widest figure that widening makes, so that it still fits in a PNG.
 const WIDTH_MAX: f32 = 8_000.0;
@@ -166,6 +166,7 @@ impl<'a> Fitter<'a> {
         request: FigureRequest,
     ) -> Fitter<'a> {
         let caption = request.has_caption.then(|| source.caption(&selection));
+        selection.excerpt.numbered |= request.has_caption;
         let mut part = None;
         if let Some(records) = request.records(source, &selection) {
             if request.has_caption {
@@ -207,7 +208,6 @@ impl<'a> Fitter<'a> {
             omits_sentences: false,
             has_rows_of_steps: false,
             style: Style::PLAIN,
-            pushes: BTreeMap::new(),
         }
     }
 
@@ -269,33 +269,42 @@ impl<'a> Fitter<'a> {
         if self.view.axis == Axis::Story
             && (self.is_story() || self.drawing().marks.len() <= EXPORT_MARKS_MAX)
         {
-            self.fit_all_clocks()
+            self.fit_best_canvas()
         } else {
             self.fit_linear_axis()
         }
     }
 
-    /// Uses the best canvas that fits, or else the largest of the usual ones. The room for clocks is an
-    /// estimate, so a few later canvases are tried if one is missing.
-    fn fit_all_clocks(&self) -> DiagramView {
+    /// Uses the best canvas that fits, or else the largest of the usual ones. What fits is an estimate, since
+    /// it depends on a canvas's height. So later ones are tried if the axis is squeezed, or a clock is missing.
+    fn fit_best_canvas(&self) -> DiagramView {
         let usual = self.canvases();
         let all = self.all_canvases();
         let Some(first) = self.first_fitting(&all) else {
             return self.clone().fit_story_axis(usual[usual.len() - 1]);
         };
-        let mut views = all[first..]
-            .iter()
-            .map(|&canvas| self.clone().fit_story_axis(canvas));
-        let best = views.next().expect("the first canvas is among them");
-        let has_all_clocks =
-            |view: &DiagramView| !self.has_clocks() || lay_out(self.source, view).clockless == 0;
-        if has_all_clocks(&best) {
-            return best;
+        let mut views = Vec::new();
+        let is_near = |canvas: &&Canvas| canvas.rows <= all[first].rows + FURTHER_ROWS_MAX;
+        for &canvas in all[first..].iter().take(CANVASES_TRIED_MAX).filter(is_near) {
+            let view = self.clone().fit_story_axis(canvas);
+            let room = axis_length(&self.lanes(), &view) * f32::from(view.rows);
+            let is_squeezed = view
+                .scale
+                .as_ref()
+                .is_some_and(|scale| scale.length() as f32 > room + 1.0);
+            let missing = match self.has_clocks() {
+                true => lay_out(self.source, &view).clockless,
+                false => 0,
+            };
+            if missing == 0 && !is_squeezed {
+                return view;
+            }
+            views.push((is_squeezed, view));
         }
-        views
-            .take(FURTHER_CANVASES_MAX)
-            .find(has_all_clocks)
-            .unwrap_or(best)
+        let best = views
+            .into_iter()
+            .min_by_key(|(is_squeezed, _)| *is_squeezed);
+        best.expect("the first canvas is among them").1
     }
 
     fn drawing(&self) -> Drawing<'_> {
@@ -344,7 +353,7 @@ impl<'a> Fitter<'a> {
             FigureSize::Preset(FigurePreset::Slide) => self.slide_canvases(),
             FigureSize::Preset(preset) => self.page_canvases(preset),
             FigureSize::FixedWidth => self.fixed_width_canvases(),
-            FigureSize::Growing => vec![full_canvas(self.view.width, 1, LabelRoom::Bare)],
+            FigureSize::Growing => vec![full_canvas(self.view.width, 1, LabelRoom::Tight)],
         }
     }
 
@@ -411,26 +420,54 @@ impl<'a> Fitter<'a> {
         let may_wrap =
             self.view.orientation == Orientation::Right && (self.has_clocks() || self.is_story());
         let rows_max = if may_wrap { ROWS_MAX } else { 1 };
-        let label_room = if self.is_story() {
-            LabelRoom::Tight
-        } else {
-            LabelRoom::Bare
-        };
         (1..=rows_max)
-            .map(|rows| full_canvas(self.view.width, rows, label_room))
+            .map(|rows| full_canvas(self.view.width, rows, LabelRoom::Tight))
             .collect()
+    }
+
+    /// What needs room along the axis, once the view has its height.
+    fn spacing(&self) -> Spacing {
+        let view = &self.view;
+        let height = match self.request.size {
+            _ if view.orientation == Orientation::Down => view.height,
+            FigureSize::Preset(FigurePreset::Slide) => {
+                self.slide_room(view.width) / f32::from(view.rows)
+            }
+            _ => (view.height - FOOTER_PX) / f32::from(view.rows),
+        };
+        Spacing::new(
+            Draft::new(self.source, view, self.drawing(), height),
+            view,
+            None,
+        )
     }
 
     /// The position of the first of some canvases on which everything fits.
     fn first_fitting(&self, canvases: &[Canvas]) -> Option<usize> {
-        let drawing = self.drawing();
-        let mut spacing = Spacing::new(&drawing, &self.view, None);
-        let mut view = self.view.clone();
-        canvases.iter().position(|canvas| {
-            view.width = canvas.width;
-            let row = axis_length(&drawing.lanes, &view);
+        let mut one_row = self.clone();
+        one_row.view.rows = 1;
+        one_row.set_height();
+        let mut spacing = one_row.spacing();
+        let lanes = self.lanes();
+        // The last canvas with the length that it has needed. More rows of its width need the same.
+        let mut known: Option<(Canvas, f32)> = None;
+        canvases.iter().position(|&canvas| {
+            one_row.view.width = canvas.width;
+            let row = axis_length(&lanes, &one_row.view);
+            let room = canvas.fill * row * f32::from(canvas.rows);
             spacing.set_rows(row, canvas.rows > 1);
-            spacing.length_min(canvas.label_room) <= canvas.fill * row * f32::from(canvas.rows)
+            if canvas.rows == 1 {
+                return spacing.fits(canvas.label_room, room);
+            }
+            let is_alike = |(other, _): &(Canvas, f32)| {
+                (other.width, other.label_room) == (canvas.width, canvas.label_room)
+            };
+            let length = known.filter(is_alike).map_or_else(
+                || spacing.length_min(canvas.label_room),
+                |(_, length)| length,
+            );
+            known = Some((canvas, length));
+            length <= room
         })
     }
 
@@ -467,20 +504,18 @@ impl<'a> Fitter<'a> {
     fn fit_story_axis(mut self, canvas: Canvas) -> DiagramView {
         self.view.width = canvas.width;
         self.view.rows = canvas.rows;
-        let drawing = self.drawing();
-        let mut spacing = Spacing::new(&drawing, &self.view, None);
+        self.set_height();
+        let mut spacing = self.spacing();
 
-        let lanes = drawing.lanes;
+        let lanes = self.lanes();
         if self.request.size == FigureSize::Growing && self.has_clocks() {
             let missing =
                 spacing.length_min(LabelRoom::Tight) * 1.05 - axis_length(&lanes, &self.view);
             self.grow_axis(missing.max(0.0));
         }
-        self.set_height();
         let row = axis_length(&lanes, &self.view);
         spacing.set_rows(row, canvas.rows > 1);
-        let lay_out = |scale: &AxisScale| lay_out(self.source, &self.view.with_scale(scale));
-        let scale = spacing.fit_and_repair(row * f32::from(canvas.rows), &lay_out);
+        let scale = spacing.fit(row * f32::from(canvas.rows));
         self.view.with_scale(&scale)
     }
 

@@ -1,27 +1,22 @@
 //! Spaces the axis for a whole run before it plays, so that nothing moves.
 
-use crate::layout::axis::{EXPORT_MARKS_MAX, axis_length, lay_out, readable_height};
-use crate::layout::defects::Defects;
+use crate::layout::axis::{Draft, EXPORT_MARKS_MAX, axis_length, readable_height};
 use crate::layout::scale::{AxisScale, LabelRoom, Spacing};
-use crate::layout::view::{Cursor, DiagramView};
-use crate::scene::Scene;
+use crate::layout::view::DiagramView;
 use crate::scene::geometry::Orientation;
 use crate::select::selection::Background;
 use crate::select::source::Source;
 use crate::select::times::Axis;
+use crate::select::wording::Wording;
 use std::rc::Rc;
 
 /// A run that has to scroll gets this much more than the length that its words need, which leaves
 /// room for time.
 const SCROLLING_SLACK: f32 = 1.2;
-/// *Crowding* is the length that readable words need, divided by the length of the axis. Up to this
-/// crowding, a run is still shown whole instead of scrolling.
-const CROWDING_MAX: f32 = 1.7;
-/// A summary that is more crowded than this does not fit one row.
-const SUMMARY_CROWDING_MAX: f32 = 1.15;
-const AUTHORED_CROWDING_MAX: f32 = 1.3;
-/// A run that is at most this crowded would leave most of the rows' room empty.
-const SHORT_CROWDING_MAX: f32 = 0.6;
+/// A run that needs at most this share of the axis would leave most of the rows' room empty.
+const SHORT_SHARE_MAX: f32 = 0.6;
+/// What each wording loses, in stray labels.
+const WORDING_LOSSES: [f32; Wording::ALL.len()] = [0.0, 0.5, 1.5, 3.5, 7.0];
 /// The height of the diagram in a window of 1366×650.
 const LAPTOP_HEIGHT_PX: f32 = 282.0;
 
@@ -42,29 +37,40 @@ impl Framing {
     }
 }
 
-/// Whether a run has no defect in one row of the view's width.
-pub(crate) fn is_clean_row(source: Source, view: &DiagramView) -> bool {
-    let row = Row::new(source, view);
-    // An author has made the run for this picture, so it may be tighter if it has no defect.
-    if !(row.is_clear() || (row.is_authored && row.is_tolerable())) {
-        return false;
+/// The best wording with which a run has no fault in one row of the view's width. Shorter words at their
+/// places are better than longer ones that have strayed.
+pub(crate) fn wording_for_one_row(source: Source, mut view: DiagramView) -> Option<Wording> {
+    let mut best: Option<(f32, Wording)> = None;
+    let mut previous_px = f32::MAX;
+    for (wording, loss) in Wording::ALL.into_iter().zip(WORDING_LOSSES) {
+        if best.is_some_and(|(price, _)| price <= loss) {
+            break;
+        }
+        view.selection.wording = wording;
+        let row = Row::new(source, &view);
+        // Most runs have only some of the wordings.
+        if std::mem::replace(&mut previous_px, row.spacing.labels_px()) == previous_px {
+            continue;
+        }
+        if let Some(price) = row.strays().map(|strays| strays + loss)
+            && best.is_none_or(|(least, _)| price < least)
+        {
+            best = Some((price, wording));
+        }
+        // Most runs that fail are far too long, so one look saves trying the wordings in between.
+        if best.is_none() && wording == Wording::Full {
+            view.selection.wording = Wording::Shortest;
+            Row::new(source, &view).strays()?;
+        }
     }
-
-    // A short run is not turned for the sake of one word.
-    let is_short = row.crowding() <= SHORT_CROWDING_MAX;
-    let scale = row.into_scale();
-    let defects = Defects::of(&lay_out_on_laptop(source, view, &scale), &[]);
-    let has_clear_arrows = defects.arrows_through_marks + defects.hidden_ends == 0;
-    defects.total() == 0 || (is_short && has_clear_arrows)
+    best.map(|(_, wording)| wording)
 }
 
 /// A run in one row, with the room that it needs.
 pub(crate) struct Row<'a> {
-    source: Source<'a>,
     view: &'a DiagramView,
     spacing: Spacing,
     axis_px: f32,
-    is_authored: bool,
 }
 
 impl<'a> Row<'a> {
@@ -73,31 +79,27 @@ impl<'a> Row<'a> {
         let axis_px = axis_length(&drawing.lanes, view);
         let reaches_end = drawing.records.end == source.times().record_count();
         let end_us = reaches_end.then(|| source.times().end_us());
-        let mut spacing = Spacing::new(&drawing, view, end_us);
+        let draft = Draft::new(source, view, drawing, laptop_height(source, view));
+        let mut spacing = Spacing::new(draft, view, end_us);
         spacing.set_rows(axis_px, false);
         Row {
-            source,
             view,
             spacing,
             axis_px,
-            is_authored: drawing.is_authored(),
         }
     }
 
-    fn fits(&self, label_room: LabelRoom) -> bool {
-        self.spacing.length_min(label_room) <= self.axis_px
+    /// Whether the run has room without scrolling.
+    pub(crate) fn fits(&self) -> bool {
+        self.spacing.fits(LabelRoom::Tight, self.axis_px)
     }
 
-    fn crowding(&self) -> f32 {
-        self.spacing.length_min(LabelRoom::Readable) / self.axis_px
-    }
-
-    pub(crate) fn is_clear(&self) -> bool {
-        self.fits(LabelRoom::Tight) && self.crowding() <= SUMMARY_CROWDING_MAX
-    }
-
-    fn is_tolerable(&self) -> bool {
-        self.fits(LabelRoom::Bare) && self.crowding() <= AUTHORED_CROWDING_MAX
+    /// The number of stray labels. `None` if the run has no room, or a fault. A short one is not turned for
+    /// the sake of one word.
+    fn strays(&self) -> Option<f32> {
+        let (faults, fill) = self.spacing.judge(self.axis_px)?;
+        let is_clean = faults.is_clean() || (faults.collisions == 0 && fill <= SHORT_SHARE_MAX);
+        is_clean.then_some((faults.strays + 3 * faults.labels) as f32)
     }
 
     pub(crate) fn into_framing(self) -> Framing {
@@ -108,33 +110,19 @@ impl<'a> Row<'a> {
         }
     }
 
-    fn into_scale(mut self) -> AxisScale {
-        let Row { source, view, .. } = self;
-        let readable = self.spacing.length_min(LabelRoom::Readable);
-        let is_legible = readable <= CROWDING_MAX * self.axis_px.max(600.0);
-        let length = if self.fits(LabelRoom::Bare) && is_legible {
-            self.axis_px
-        } else {
-            readable * SCROLLING_SLACK
-        };
-        let mut scale = if length > self.axis_px || view.orientation == Orientation::Down {
-            self.spacing.fit(length)
-        } else {
-            let lay_out = |scale: &AxisScale| lay_out_on_laptop(source, view, scale);
-            self.spacing.fit_and_repair(length, &lay_out)
-        };
+    fn into_scale(self) -> AxisScale {
+        let mut scale = self.spacing.fit_or_scroll(self.axis_px, SCROLLING_SLACK);
         // The run may grow while this framing is in use, so let the scale cover later records too.
-        scale.records.end = view.selection.records.end;
+        scale.records.end = self.view.selection.records.end;
         scale
     }
 }
 
-/// The axis does not depend on the window's height, so it is judged in a low one.
-fn lay_out_on_laptop(source: Source, view: &DiagramView, scale: &AxisScale) -> Scene {
-    let view = DiagramView {
-        height: LAPTOP_HEIGHT_PX.max(readable_height(source, view)),
-        cursor: Cursor::default(),
-        ..view.with_scale(scale)
-    };
-    lay_out(source, &view)
+/// The axis does not depend on the window's height, so it is spaced for a low one. In a taller one, the
+/// arrows only get steeper.
+pub(crate) fn laptop_height(source: Source, view: &DiagramView) -> f32 {
+    match view.orientation {
+        Orientation::Right => LAPTOP_HEIGHT_PX.max(readable_height(source, view)),
+        Orientation::Down => view.height,
+    }
 }

@@ -15,7 +15,10 @@ pub use cut::{LogCut, LogCutReport};
 pub use figure::LogFigure;
 
 use crate::layout::legend::{EVENT_MEANINGS, LegendSymbol};
-use crate::layout::painter::{Emphasis, MarkSpot, Painter, RIGHT_MARGIN, RULER_HEIGHT};
+use crate::layout::painter::{
+    BandSpan, Emphasis, MarkSpot, Painter, RIGHT_MARGIN, RULER_HEIGHT, Sketch,
+};
+use crate::layout::placement::Subject;
 use crate::scene::theme::ColourRole;
 use crate::scene::{Point, Scene};
 use arrows::LogArrow;
@@ -355,7 +358,9 @@ impl LogRow<'_> {
             painter.draw_band(band);
         }
         let mut lines = self.arrow_lines(steps, &mut painter.scene.footer.note);
-        let rounds = painter.draw_arrows(&lines);
+        let mut sketch = Sketch::new(&painter, &|y| bands.iter().any(|band| band.y == y));
+        self.keep_off_events(steps, &mut sketch);
+        let backdrop_len = painter.scene.items.len();
         let mut with_text = BTreeSet::new();
         for &n in self.log.events_in(steps) {
             if self.log.gap_hiding(n).is_some() || !self.clip.contains(self.event_position(n)) {
@@ -364,12 +369,10 @@ impl LogRow<'_> {
             self.draw_event(&mut painter, n);
             let has_room = viewport.step_px >= LABELLED_STEP_MIN_PX
                 && !self.is_collapsed(self.execution.events[n as usize].host);
-            if has_room && self.draw_label(&mut painter, n) {
+            if has_room && self.draw_label(&mut painter, &mut sketch, n) {
                 with_text.insert(n);
             }
         }
-        painter.label_bands(&bands, false);
-        painter.label_narrow_bands();
         // An event's text already names its message, so an arrow needs no label if either end has
         // its text. A figure has room for all texts.
         for line in &mut lines {
@@ -377,10 +380,27 @@ impl LogRow<'_> {
                 || with_text.contains(&line.hitbox.origin)
                 || line.hitbox.end.is_some_and(|end| with_text.contains(&end))
             {
-                line.wordings.clear();
+                line.label.clear();
             }
         }
-        painter.label_arrows(&lines, &rounds);
+        sketch.add_arrows(&painter, &lines);
+        let ends =
+            |band: &BandSpan| [band.from, band.to].map(|x| Some(sketch.node_at((x, band.y), None)));
+        let spans = Vec::from_iter(bands.iter().map(ends));
+        sketch.add_bands(&painter, &bands, &spans);
+        let placement = sketch.place(&mut lines);
+
+        // The arrows lie behind the events.
+        let item_count = painter.scene.items.len();
+        painter.draw_arrows(&lines);
+        let arrow_items = painter.scene.items.len() - item_count;
+        painter.scene.items[backdrop_len..].rotate_right(arrow_items);
+        let lines = Vec::from_iter(&lines);
+        for (label, place) in placement.placed(&sketch.chart) {
+            painter.write_words(&sketch, label, place, &lines);
+        }
+        painter.scene.named =
+            placement.count(&sketch.chart, |subject| *subject == Subject::Message);
         if let Some(cut) = viewport.cut {
             cut.draw(self, &mut painter);
         }

@@ -1,27 +1,22 @@
-//! The layout of a space-time diagram along an axis: the ruler, lanes, bands, arrows, marks, cuts
-//! and their labels. It knows no source, so runs, logs, histories and exercises look alike. Rows of
+//! The layout of a space-time diagram along an axis: the ruler, lanes, bands, arrows, marks and
+//! cuts. It knows no source, so runs, logs, histories and exercises look alike. Rows of
 //! steps have their own layout, in [`crate::layout::rows`].
 //!
 //! Time always runs along x here. If it runs downwards, the finished scene is transposed; only text
 //! needs special handling, because it stays upright.
-//!
-//! Labels are placed by cost. The caller lists places, each with a penalty that says how much less
-//! it is preferred. The [`LabelPlacer`] adds the cost of what a place covers, and takes the
-//! cheapest.
 
 mod arrows;
 mod bands;
 mod bar;
 pub(crate) mod clock;
 mod cut;
-pub mod footprint;
 mod label_placer;
 mod lanes;
 mod marks;
 mod names;
-pub(crate) mod routing;
 mod ruler;
 mod sides;
+mod sketch;
 mod text;
 
 pub use arrows::{ArrowEnd, ArrowLine};
@@ -29,7 +24,6 @@ pub(crate) use bands::BandSpan;
 pub(crate) use bar::{BAR_DOT_RADIUS, BAR_OVERHANG, BAR_THICKNESS};
 pub(crate) use cut::cut_position;
 pub use label_placer::{FORBIDDEN, LabelPlacer};
-pub(crate) use label_placer::{NO_ROUND, Size};
 pub use lanes::stack_lanes;
 pub(crate) use lanes::{LANE_MARGIN, Strip, THIN_LANE_SPACING, fit_lanes};
 pub(crate) use marks::chip_width;
@@ -37,6 +31,7 @@ pub use marks::{Emphasis, MarkSpot};
 pub(crate) use names::{NAME_GAP, NAME_MARGIN, NAME_ROW_HEIGHT};
 pub use names::{NameColumn, shorten_names};
 pub(crate) use ruler::TICK_GAP;
+pub(crate) use sketch::Sketch;
 pub use text::{Font, wrap_text};
 pub(crate) use text::{is_unbreakable, phrases};
 
@@ -44,7 +39,7 @@ use crate::layout::defects::footprint_of;
 use crate::scene::geometry::Orientation;
 use crate::scene::marks::{outline_points, rounded_rect};
 use crate::scene::theme::ColourRole;
-use crate::scene::{EventHitbox, LabelHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner};
+use crate::scene::{EventHitbox, Point, Rect, Scene, SceneItem, Shape, ShapeOwner};
 use lightcone_base::sort::sort_by_key;
 use lightcone_trace::hints::Hue;
 
@@ -56,8 +51,6 @@ pub(crate) const NAME_FONT: f32 = 14.0;
 /// The least distance between the centres of two marks, and between two chips.
 pub(crate) const MARK_SPACING: f32 = 12.0;
 pub(crate) const CHIP_GAP: f32 = 4.5;
-/// The free space on both sides of a bold label. Two closer ones would read as one.
-const CALLOUT_GAP: f32 = 12.0;
 pub const MARK_RADIUS: f32 = 4.6;
 /// The opacity of a faint arrow and its marks.
 pub(crate) const FAINT_ALPHA: f32 = 0.58;
@@ -76,10 +69,18 @@ pub(crate) const LANE_SPACING_MAX: [f32; 2] = [135.0, 240.0];
 /// The usual length of the axis on a screen.
 const SCREEN_PX: f32 = 1_200.0;
 
+/// The extent of something along and across the time axis, in pixels.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(crate) struct Size {
+    pub(crate) w: f32,
+    pub(crate) h: f32,
+}
+
 /// A scene under construction.
 pub struct Painter {
     pub(crate) scene: Scene,
-    pub placer: LabelPlacer,
+    /// Labels and scrolling shapes stay within this.
+    pub(crate) bounds: Rect,
     /// The area of the lanes, without their names and the ruler.
     pub(crate) plot: Rect,
     /// The lower edge of the ruler.
@@ -94,20 +95,11 @@ pub struct Painter {
     pub(crate) track_spacing: Option<f32>,
     /// Whether marks that would overlap may leave their lane.
     pub(crate) piles_marks: bool,
-    /// Whether messages are also named in other rows, or at bars. All agree on the shortest wording.
-    pub(crate) has_fixed_wordings: bool,
-    /// See [`crate::layout::view::DiagramView::earlier_labels`].
-    pub(crate) earlier_labels: Option<Vec<LabelHitbox>>,
     /// The event or arrow that new shapes belong to.
     pub owner: Option<ShapeOwner>,
-    /// The words in idle bands with their positions, so that the next lane can line up with them.
-    idle_words: Vec<(String, f32)>,
-    /// The bands that had no room for their word, with that word.
-    narrow_bands: Vec<(BandSpan, String)>,
 }
 
 impl Painter {
-    /// Labels and scrolling shapes stay within `bounds`.
     pub fn new(
         (width, height): Point,
         plot: Rect,
@@ -127,17 +119,12 @@ impl Painter {
             plot,
             ruler_y: plot.y,
             ruler_labels: Vec::new(),
-            placer: LabelPlacer::new(bounds),
+            bounds,
             lane_ys,
             lane_spacing,
             track_spacing: None,
             piles_marks: true,
-            has_fixed_wordings: false,
-
-            earlier_labels: None,
             owner: None,
-            idle_words: Vec::new(),
-            narrow_bands: Vec::new(),
         }
     }
 
@@ -160,7 +147,7 @@ impl Painter {
 
     /// Scales a limit for one screen to the length of the axis.
     pub(crate) fn per_screen(&self, limit: usize) -> usize {
-        limit * ((self.placer.bounds.w / SCREEN_PX) as usize).max(1)
+        limit * ((self.bounds.w / SCREEN_PX) as usize).max(1)
     }
 
     /// Adds a shape to the part that scrolls.
@@ -272,31 +259,6 @@ impl Painter {
         self.add_unclipped(self.text_shape(rect, None, text, style), style.ink, 1.0);
     }
 
-    /// Writes a text in the cheapest of some places, each with its penalty. Returns whether one
-    /// cost less than `cost_max`. Only a text without such a limit may lie on an arrow.
-    pub(crate) fn write_cheapest(
-        &mut self,
-        places: impl IntoIterator<Item = (Rect, f32)>,
-        cost_max: f32,
-        text: &str,
-        style: Font,
-    ) -> bool {
-        let places = Vec::from_iter(places);
-        let place = if cost_max < FORBIDDEN {
-            self.placer.place_off_arrows(places.into_iter(), cost_max)
-        } else {
-            self.placer.place_anyhow(&places, FORBIDDEN)
-        };
-        let Some(rect) = place else {
-            return false;
-        };
-        if style.bold && !self.is_vertical() {
-            self.placer.reserve(rect.padded(CALLOUT_GAP, -rect.h / 3.0));
-        }
-        self.write(rect, text.into(), style);
-        true
-    }
-
     /// Writes a text that runs along the axis, so it is turned if time runs downwards.
     pub(crate) fn write_along_axis(&mut self, middle: Point, text: String, style: Font) {
         let offset = style.size * 0.35;
@@ -313,40 +275,6 @@ impl Painter {
     /// Writes a text in the middle of `rect`.
     pub fn write(&mut self, rect: Rect, text: String, style: Font) {
         self.write_indented(rect, None, text, style);
-    }
-
-    /// Writes a text just above or below a point on a lane, if there is room. Returns whether there
-    /// was.
-    pub(crate) fn write_beside(
-        &mut self,
-        at: Point,
-        text: &str,
-        style: Font,
-        cost_max: f32,
-    ) -> bool {
-        let places = self.places_at_mark(at, self.text_size(text, style));
-        self.write_cheapest(places, cost_max, text, style.with_halo())
-    }
-
-    /// The places just above and below a point on a lane, with their penalties.
-    pub(crate) fn places_at_mark(&self, at: Point, Size { w, h }: Size) -> Vec<(Rect, f32)> {
-        let offset = self.band_half() + 2.5;
-        let bounds = self.placer.bounds;
-        let centred = (at.0 - w / 2.0).min(bounds.right() - w - 0.1).max(bounds.x);
-
-        // Prefer a centred text, and the row above the lane to the row below.
-        let xs = [
-            (centred, 0.0),
-            (at.0 - 4.0, 0.1),
-            (at.0 + 4.0 - w, 0.15),
-            (at.0 + 9.0, 0.2),
-            (at.0 - 9.0 - w, 0.25),
-        ];
-        let rows = [(at.1 - offset - h, 0.0), (at.1 + offset, 0.05)];
-        let places = xs.into_iter().flat_map(|(x, x_penalty)| {
-            rows.map(|(y, y_penalty)| (Rect { x, y, w, h }, x_penalty + y_penalty))
-        });
-        places.collect()
     }
 
     /// The places of all texts, which a line across the lanes must not strike through.

@@ -1,29 +1,24 @@
 //! A figure whose time runs down the page, with each step as a row beside its sentences.
 //!
-//! It is made in four passes. [`graph`] lists what is drawn, without heights. [`placement`] puts
-//! each event as high as it can go, and routes the arrows around the marks. [`labels`] finds room
-//! for the words. [`repair`] pushes events down where an arrow curves or a label found no room, and then repeats
-//! placement and labels.
+//! It is made in three passes. [`graph`] lists what is drawn, without heights. [`labels`] adds the words.
+//! [`placement`] puts each event as high as its arrows and those words allow.
 
 mod columns;
 mod draw;
 mod graph;
 mod labels;
 mod placement;
-mod repair;
 mod steps;
-mod wordings;
 
-use crate::layout::painter::chip_width;
+use crate::layout::painter::{ArrowLine, chip_width};
 use crate::layout::screen_rows::{LaneHeading, StepRow};
 use crate::layout::view::DiagramView;
 use crate::scene::Scene;
-use crate::select::drawing::{Drawing, Mark};
+use crate::select::drawing::{Drawing, Mark, Violation};
 use columns::Columns;
-use graph::{Graph, NodeKey};
+use graph::Graph;
+use lightcone_trace::RecordId;
 use lightcone_trace::hints::Hue;
-use std::cell::OnceCell;
-use std::collections::BTreeMap;
 use steps::Row;
 
 /// With more lanes, sentences beside them would leave no room for a word on each.
@@ -40,8 +35,8 @@ pub(crate) struct Style {
     pub(crate) spacing: f32,
     /// The share of the width that the lanes give up to the sentences, which then need less height.
     pub(crate) narrowing: f32,
-    /// Whether the sentences are set tightly and without their times, similar bands and chips are
-    /// joined, and labels take a wording that fits one line.
+    /// Whether the sentences are set tightly and without their times, and the chips of
+    /// an event are joined.
     pub(crate) is_dense: bool,
 }
 
@@ -54,6 +49,11 @@ impl Style {
             narrowing,
             is_dense: false,
         }
+    }
+
+    /// The price of a pixel of height, against that of a label which gives way.
+    fn push_price(self) -> f32 {
+        1.0 / (self.spacing * self.spacing).clamp(0.2, 1.5)
     }
 
     pub(crate) const fn dense(self) -> Style {
@@ -73,8 +73,6 @@ pub struct Paper {
     /// Whether each step is a row, as laid out here. Otherwise the figure has a time axis.
     pub(crate) has_rows_of_steps: bool,
     pub(crate) style: Style,
-    /// How far the repair has pushed events down.
-    pub(crate) pushes: BTreeMap<NodeKey, f32>,
 }
 
 /// The drawn rows, without a legend.
@@ -101,8 +99,8 @@ pub(crate) struct VerticalLayout<'a> {
     columns: Columns,
     rows: Vec<Row>,
     graph: Graph,
-    /// The spacing of each row.
-    spacings: OnceCell<Vec<f32>>,
+    /// Each row that tells a violation, with the node of the event that completes that.
+    leaders: Vec<(usize, usize)>,
 }
 
 impl<'a> VerticalLayout<'a> {
@@ -128,15 +126,41 @@ impl<'a> VerticalLayout<'a> {
 
         let rows = steps::divide(&drawing, &columns);
         let graph = Graph::new(&drawing, &columns, &rows, view);
-        VerticalLayout {
+        let mut layout = VerticalLayout {
             drawing,
             view,
             paper,
             columns,
             rows,
             graph,
-            spacings: OnceCell::new(),
-        }
+            leaders: Vec::new(),
+        };
+        layout.leaders = layout.find_leaders();
+        layout
+    }
+
+    fn find_leaders(&self) -> Vec<(usize, usize)> {
+        let leader = |violation: Violation| {
+            let id = violation.id?;
+            let row = self.rows.partition_point(|row| row.first <= id) - 1;
+            let culprit = violation
+                .culprit
+                .filter(|&id| self.drawing.mark_of(id).is_some())?;
+            let node = self.graph.node_near(&self.drawing, culprit)?;
+            self.tells_violation(row, id).then_some((row, node))
+        };
+        let mut leaders = Vec::from_iter(self.drawing.violations().into_iter().filter_map(leader));
+        leaders.dedup();
+        leaders
+    }
+
+    fn tells_violation(&self, row: usize, violation: RecordId) -> bool {
+        let event = self.drawing.selection.excerpt.events.get(row);
+        event.is_some_and(|event| self.drawing.tells_violation(event, violation))
+    }
+
+    fn lines(&self) -> Vec<&ArrowLine> {
+        self.graph.links.iter().map(|link| &link.line).collect()
     }
 
     /// Whether the steps' sentences stand beside their rows.
@@ -153,9 +177,7 @@ impl<'a> VerticalLayout<'a> {
     }
 
     pub(crate) fn draw(&self, lettering: StepLettering) -> Body {
-        let placement = self.place(&self.paper.pushes);
-        let labels = self.label(&placement);
-        draw::draw(self, &placement, &labels, lettering)
+        draw::draw(self, &self.place(), lettering)
     }
 }
 

@@ -1,9 +1,7 @@
 //! The story axis, fitted to a picture: to scale where it can be, and stretched where marks and
 //! words need room.
 
-mod clearance;
 mod items;
-mod repair;
 mod spacing;
 mod timeline;
 
@@ -11,6 +9,8 @@ pub(crate) use items::{HEADING_GAP, HEADING_INDENT};
 pub(crate) use spacing::{LabelRoom, Spacing};
 pub use timeline::{StepHeading, Timeline};
 
+use crate::select::drawing::Drawing;
+use lightcone_base::sort::sort_by_key;
 use lightcone_trace::RecordId;
 use std::ops::Range;
 
@@ -73,6 +73,29 @@ impl AxisScale {
             silences: Vec::new(),
             records: 0..0,
             is_to_scale: false,
+        }
+    }
+
+    /// A scale that gives each mark of a drawing more room than it can need.
+    pub(crate) fn drafted(drawing: &Drawing) -> AxisScale {
+        const MARK_PX: f32 = 600.0;
+        let times = drawing.times();
+        let mut px = 0.0;
+        let mut points = vec![(drawing.time_before().unwrap_or(0), px)];
+        let mut positions = Vec::new();
+        for mark in &drawing.marks {
+            if !mark.is_attached {
+                px += MARK_PX;
+                points.push((times.us(mark.id), px));
+            }
+            positions.push((mark.id, px));
+        }
+        points.push((times.end_us().max(times.last_us()) + 1, px + MARK_PX));
+        sort_by_key(&mut positions, |&(id, _)| id);
+        AxisScale {
+            positions,
+            records: drawing.records.clone(),
+            ..AxisScale::through(&points)
         }
     }
 

@@ -166,6 +166,11 @@ fn append_row(scene: &mut Scene, row: Scene, offset: f32) {
         arrow.to.1 += dy;
         scene.arrows.push(arrow);
     }
+    for mut label in row.labels {
+        label.line.0.1 += dy;
+        label.line.1.1 += dy;
+        scene.labels.push(label);
+    }
     for (mut chip, id) in row.ballots {
         chip.y += dy;
         scene.ballots.push((chip, id));

@@ -65,9 +65,10 @@ impl Drawing<'_> {
                 (copy > 1).then_some(DUPLICATE_DASH)
             },
             is_heavy,
-            wordings: Vec::new(),
-            bare_label: None,
-            kind: self.kind_of_arrow(message, hitbox.link),
+            label: String::new(),
+            start: hitbox.origin,
+            arrival: hitbox.end,
+            is_reaction: !hitbox.link && self.is_reaction(hitbox.origin),
         }
     }
 

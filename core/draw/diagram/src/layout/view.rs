@@ -5,7 +5,6 @@ use crate::layout::caption::OmittedTexts;
 use crate::layout::painter::clock::size_clocks;
 use crate::layout::rows::Paper;
 use crate::layout::scale::{AxisScale, StepHeading};
-use crate::scene::LabelHitbox;
 use crate::scene::geometry::Orientation;
 use crate::select::caption::PartText;
 use crate::select::drawing::Drawing;
@@ -51,8 +50,8 @@ pub struct Cursor {
     pub seen_us: Option<u64>,
     /// Leave out the line and the time of the cursor, as when the run is over.
     pub is_hidden: bool,
-    /// Where the previous frame of a playing timeline had its labels. They stay there.
-    pub earlier_labels: Option<Vec<LabelHitbox>>,
+    /// Whether the next frame will differ. Arrows that are still growing then get no labels.
+    pub is_playing: bool,
 }
 
 /// What to draw of a run, and at which size in pixels.

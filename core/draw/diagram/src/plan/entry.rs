@@ -92,7 +92,7 @@ impl Framing {
     /// [`Timeline`].
     pub fn fit(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Option<Framing> {
         let row = (!view.selection.is_tangled).then(|| Row::new(Source::new(run, index), view))?;
-        row.is_clear().then(|| row.into_framing())
+        row.fits().then(|| row.into_framing())
     }
 }
 

@@ -16,17 +16,18 @@ mod notes;
 mod omissions;
 mod partitions;
 mod records;
+mod states;
 mod steps;
 mod violations;
 mod visibility;
 
-pub(crate) use crate::index::BandStart;
 pub(crate) use clocks::Clock;
 pub use clocks::mark_changes;
 pub(crate) use flights::{Flight, Moment};
 pub(crate) use notes::explain_vectors;
 pub(crate) use omissions::Omission;
 pub(crate) use partitions::Side;
+pub(crate) use states::State;
 pub(crate) use violations::Violation;
 
 use crate::index::DiagramIndex;
@@ -99,10 +100,8 @@ pub(crate) struct MarkBar {
     /// The lane that has started the round.
     pub(crate) initiator: Option<usize>,
     pub(crate) hue: Hue,
-    /// What the round is, longest wording first.
-    pub(crate) wordings: Vec<String>,
-    /// The kind of the message after which it is named, if it is.
-    pub(crate) kind: &'static str,
+    /// What the round is.
+    pub(crate) name: String,
 }
 
 /// A message, a copy of one, or a link-layer frame that has ended.
@@ -489,11 +488,10 @@ impl Drawing<'_> {
         let mut wordings = bar.wordings.clone();
         self.words.reword_wordings(&mut wordings);
         (lanes.len() > 1).then_some(MarkBar {
-            wordings,
+            name: self.selection.wording.of_message(wordings),
             lanes,
             initiator: track(&bar.members[0]),
             hue: bar.hue,
-            kind: bar.kind,
         })
     }
 

@@ -59,8 +59,6 @@ pub(crate) struct Bar {
     pub(crate) hue: Hue,
     /// What the round is, such as "election", longest wording first.
     pub(crate) wordings: Vec<String>,
-    /// The kind of the message after which it is named, if it is.
-    pub(crate) kind: &'static str,
     episode: Option<EpisodeId>,
     receives: Vec<RecordId>,
 }

@@ -9,6 +9,7 @@ use super::overview::OverviewPlan;
 use super::pointer::Pointer;
 use super::source::Source;
 use super::values::Values;
+use super::wording::Wording;
 use super::words::PhraseLog;
 use crate::index::message_kinds::LINK_LAYER;
 use crate::index::{DiagramIndex, TrackRow};
@@ -67,6 +68,7 @@ pub struct Selection {
     pub labels: ClockLabels,
     /// Draw a summary, which hides bookkeeping, instead of every event.
     pub folded: bool,
+    pub wording: Wording,
     /// Message kinds to hide.
     pub hidden: Vec<&'static str>,
     pub overrides: Arc<Overrides>,
@@ -101,6 +103,7 @@ impl Default for Selection {
         Selection {
             labels: ClockLabels::Vector,
             folded: false,
+            wording: Wording::default(),
             hidden: vec![LINK_LAYER],
             overrides: Arc::default(),
             lanes: LaneSelection::default(),

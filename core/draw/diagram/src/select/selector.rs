@@ -12,6 +12,7 @@ use super::overview::{OverviewPlan, PlanRequest, StepDetail};
 use super::pointer::Pointer;
 use super::selection::{MARKS_MAX, Selection};
 use super::steps::KeyEvent;
+use super::wording::Wording;
 use crate::index::DiagramIndex;
 use crate::index::filter::RecordFilter;
 use lightcone_engine::Run;
@@ -30,6 +31,10 @@ const REPETITIVE_CROSSINGS_MAX: usize = 30;
 const PARTITIONED_ARROWS_MAX: usize = 50;
 /// The most arrows that are worth drawing although they are part of no automatic step.
 const UNTOLD_ARROWS_MAX: usize = 8;
+
+/// Between more lanes or more marks, rows have no room for the longest name of a state.
+const WORDY_LANES_MAX: usize = 6;
+const WORDY_MARKS_MAX: usize = 44;
 
 /// No screen has room for more marks in one row.
 const ROW_MARKS_MAX: usize = 1_000;
@@ -131,7 +136,12 @@ impl<'a> Selector<'a> {
                 selection.records.end = story.end;
             }
         }
-        self.finish(selection)
+        let mut selection = self.finish(selection);
+        let drawing = selection.drawing(self.run, self.index, MARKS_MAX);
+        if drawing.lanes.count() <= WORDY_LANES_MAX && drawing.marks.len() <= WORDY_MARKS_MAX {
+            selection.wording = Wording::Usual;
+        }
+        selection
     }
 
     fn finish(&self, selection: Selection) -> Selection {
@@ -254,7 +264,7 @@ impl<'a> Selector<'a> {
     }
 
     /// Whether the first step, such as an election, is over before the user does anything, in a run that is
-    /// about requests.
+    /// about requests or has a later round of its own.
     fn has_mere_opening(&self) -> bool {
         let Story { steps, log, .. } = &**self.story;
         let Some(first) = steps.first() else {
@@ -267,10 +277,10 @@ impl<'a> Selector<'a> {
             && self.choices.detail != DetailLevel::Steps
             && is_undisturbed
             && episodes.any(|episode| episode.round.is_some())
-            && log
-                .episodes()
-                .iter()
-                .any(|episode| episode.request.is_some())
+            && log.episodes().iter().any(|episode| {
+                episode.request.is_some()
+                    || (episode.round.is_some() && episode.first > first.told_until)
+            })
     }
 
     fn has_repetition(&self) -> bool {

@@ -6,7 +6,8 @@ use crate::questions::join_with_and;
 use crate::{Event, Exercise, Lane, Message};
 use lightcone_base::random::Rng;
 use lightcone_diagram::layout::painter::{
-    ArrowEnd, ArrowLine, FORBIDDEN, MARK_RADIUS, MarkSpot, NameColumn, Painter, stack_lanes,
+    ArrowEnd, ArrowLine, FORBIDDEN, LabelPlacer, MARK_RADIUS, MarkSpot, NameColumn, Painter,
+    stack_lanes,
 };
 use lightcone_diagram::scene::geometry::{centre, direction, distance, lerp};
 use lightcone_diagram::scene::theme::{ColourRole, PROCESS_COLOURS};
@@ -128,6 +129,7 @@ struct RoutedArrow<'a> {
 struct FigureLayout<'a> {
     exercise: &'a Exercise,
     painter: Painter,
+    placer: LabelPlacer,
     /// The circled numbers of the questions.
     numbers: ShapeList,
     /// The events, lane by lane, and where they are.
@@ -181,6 +183,7 @@ impl<'a> FigureLayout<'a> {
         let lane_ys = stack_lanes(padding, lanes.iter().map(|_| lane_spacing));
         let mut painter =
             Painter::new((width, height), plot, bounds, lane_ys.clone(), lane_spacing);
+        let mut placer = LabelPlacer::new(bounds);
 
         // Draw the lanes and place the events. After the first attempt, each event is shifted at
         // random by up to 0.15 steps.
@@ -192,14 +195,12 @@ impl<'a> FigureLayout<'a> {
             let y = lane_ys[i];
             painter.draw_named_lane(&names, i, y, plot.x + plot.w);
             // No label may touch a lane or its name.
-            painter.placer.reserve(Rect {
+            placer.reserve(Rect {
                 y: y - 1.0,
                 h: 2.0,
                 ..plot
             });
-            painter
-                .placer
-                .reserve(Rect::around((left / 2.0, y), left, 14.0));
+            placer.reserve(Rect::around((left / 2.0, y), left, 14.0));
             for event in &lane.events {
                 let jitter = if attempt == 0 {
                     0.0
@@ -213,6 +214,7 @@ impl<'a> FigureLayout<'a> {
         let mut figure = FigureLayout {
             exercise,
             painter,
+            placer,
             numbers: ShapeList::default(),
             events,
             positions: places,
@@ -297,7 +299,7 @@ impl<'a> FigureLayout<'a> {
             self.penalty += CLOSE_ARROW_PENALTY;
         }
         for &[from, to] in path.array_windows() {
-            self.painter.placer.add_line(from, to, 1.0, 0);
+            self.placer.add_line(from, to);
         }
 
         let end = if message.lost {
@@ -314,8 +316,10 @@ impl<'a> FigureLayout<'a> {
         } else {
             Stroke::Strong
         };
-        self.painter
+        let head = self
+            .painter
             .draw_arrow(&ArrowLine::along(path, end, stroke));
+        self.placer.reserve(head);
     }
 
     /// All events get the dot of a send, so that a sheet needs no legend.
@@ -326,8 +330,7 @@ impl<'a> FigureLayout<'a> {
             for &at in positions.by_ref().take(lane.events.len()) {
                 self.painter
                     .draw_mark(&MarkSpot::new(RecordKind::Send, i, at, ink));
-                self.painter
-                    .placer
+                self.placer
                     .reserve(Rect::around(at, 2.0 * MARK_RADIUS, 2.0 * MARK_RADIUS));
             }
         }
@@ -335,7 +338,7 @@ impl<'a> FigureLayout<'a> {
 
     /// Reserves the cheapest place however bad it is, because a question needs all its labels.
     fn place(&mut self, places: Vec<(Rect, f32)>) -> Rect {
-        let placer = &mut self.painter.placer;
+        let placer = &mut self.placer;
         let (rect, cost) = placer
             .cheapest(&mut places.into_iter(), f32::MAX)
             .expect("a label has places to try");

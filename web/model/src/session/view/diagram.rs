@@ -49,7 +49,7 @@ impl Session {
                 now_us: Some(now_us),
                 seen_us: Some(now_us),
                 is_hidden: self.is_at_end() && !self.player.playback.is_playing(),
-                earlier_labels: None,
+                is_playing: false,
             },
             height,
             axis: self.view.viewport.axis(),

@@ -70,10 +70,13 @@ impl Viewer<'_> {
             }
         }
 
+        // A click keeps the idle lanes for later edits, which must move no mark.
+        let mut lanes = self.view.lane_settings.clone();
+        lanes.kept = None;
         let key = TimelineKey {
             run_generation: self.document.scenario_cache_key().run_generation,
             detail: self.view.detail.clone(),
-            lanes: self.view.lane_settings.clone(),
+            lanes,
             level: self.drawn_detail(),
             joined: view.selection.lanes.joined.clone(),
         };

@@ -5,7 +5,8 @@ use super::RunRow;
 use crate::layout::painter::{BandSpan, Font, MarkSpot, SMALL_FONT};
 use crate::scene::theme::ColourRole;
 use crate::scene::{Rect, Shape};
-use crate::select::drawing::BandStart;
+use crate::select::drawing::State;
+use crate::select::wording::Wording;
 use lightcone_trace::RecordId;
 use lightcone_trace::hints::{BandHint, BandShape, Hue};
 use std::sync::Arc;
@@ -16,104 +17,117 @@ const COLUMN_PX: f32 = 2.0;
 const DENSE_MARKS_MAX: usize = 400;
 
 impl RunRow<'_> {
-    pub(super) fn draw_lanes(&mut self) {
-        for lane in 0..self.drawing.lanes.all.len() {
-            let is_thin = self.drawing.lanes.all[lane].is_thin;
-            let alpha = if is_thin { 0.5 } else { 1.0 };
+    /// Draws all that lies behind the arrows.
+    pub(super) fn draw_backdrop(&mut self) {
+        for &(_, area) in &self.sides {
+            self.painter.shade_side(area);
+        }
+        for (position, lane) in self.drawing.lanes.all.iter().enumerate() {
+            let alpha = if lane.is_thin { 0.5 } else { 1.0 };
             self.painter
-                .draw_lane(self.lane_y(lane), self.plot.x, self.plot.right(), alpha);
-            if !is_thin {
-                self.collect_bands(lane);
-            }
+                .draw_lane(self.lane_y(position), self.plot.x, self.plot.right(), alpha);
         }
-        for lane in 0..self.drawing.lanes.all.len() {
-            self.collect_cones(lane);
-        }
-
         // Solid bands are drawn after the arrows, if the view has any.
         for band in &self.bands {
             if !band.is_solid() || self.drawing.is_dense {
                 self.painter.draw_band(band);
             }
         }
+        // The outlines lie on top of the bands, which would otherwise hide much of a box.
+        for (side, area) in &self.sides {
+            self.painter.outline_side(*area, side.number);
+        }
+        self.draw_folds();
+    }
+
+    pub(super) fn collect_all_bands(&mut self) {
+        for lane in 0..self.drawing.lanes.all.len() {
+            self.collect_bands(lane);
+        }
+        for lane in 0..self.drawing.lanes.all.len() {
+            self.collect_cones(lane);
+        }
+    }
+
+    /// The record at whose position a state begins. What a process starts with has none: it reaches to the
+    /// left edge, even if the axis starts later than the run.
+    fn start_of(&self, state: &State) -> Option<RecordId> {
+        let Some(mark) = state.mark else {
+            let is_initial = self.times.us(state.record) == 0 && self.projection.scale.is_some();
+            return (!is_initial).then_some(state.record);
+        };
+        // An attached chip has the position of the mark that it follows.
+        let host = self.drawing.marks[..=mark]
+            .iter()
+            .rfind(|mark| !mark.is_attached);
+        host.map(|host| host.id)
     }
 
     /// Adds a lane's bands to the list.
     fn collect_bands(&mut self, lane: usize) {
-        let starts = self.drawing.bands(lane);
-        // What a process starts with reaches to the left edge, even if the axis starts later than
-        // the run.
-        let x_of = |id: RecordId| {
-            if self.times.us(id) == 0 && self.projection.scale.is_some() {
-                self.plot.x
-            } else {
-                self.projection.x_of(id)
-            }
-        };
+        let states = self.drawing.states(lane);
+        let starts = Vec::from_iter(states.iter().map(|state| self.start_of(state)));
+        let x_of =
+            |start: &Option<RecordId>| start.map_or(self.plot.x, |id| self.projection.x_of(id));
+        let xs = Vec::from_iter(starts.iter().map(x_of));
 
         let mut idle_count = 0;
-        let mut from = starts.first().map_or(0.0, |start| x_of(start.record));
-        for (i, start) in starts.iter().enumerate() {
+        let mut from = xs.first().copied().unwrap_or(0.0);
+        for (i, State { band, word, .. }) in states.into_iter().enumerate() {
             // A band lasts until the next one starts.
-            let end = starts.get(i + 1).map(|next| x_of(next.record));
-            let end = end.or_else(|| self.end_of_last_band(start.band.as_ref()?, from));
-            let to = end
-                .unwrap_or(self.plot.right())
-                .min(self.plot.right())
-                .max(from);
+            let end = xs.get(i + 1).copied();
+            let end = end.or_else(|| self.end_of_last_band(band.as_ref()?, &word, from));
+            let to = end.unwrap_or(f32::MAX).min(self.plot.right()).max(from);
             let left = from.max(self.plot.x);
             from = to;
 
-            let Some(hint) = &start.band else { continue };
+            let records = [starts[i], starts.get(i + 1).copied().flatten()];
+            let is_visible = to - left >= 1.5
+                || (self.is_draft && records[0].is_some() && records[0] != records[1]);
+            let Some(hint) = band.filter(|_| is_visible) else {
+                continue;
+            };
+            // Idle bands in a row alternate their shades, so that they can be told apart.
+            let is_idle = hint.hue == Hue::Grey;
+            idle_count = if is_idle { idle_count + 1 } else { 0 };
             let mut span = BandSpan {
                 y: self.lane_y(lane),
                 from: left,
                 to,
-                hint: self.drawing.words.band(hint),
-                is_darker: false,
+                hint,
+                word,
+                records,
+                is_darker: is_idle && idle_count % 2 == 0,
             };
-            // A crash or a pause covers all tracks of a process, and is named on the first.
-            if hint.shape == BandShape::Dashed && self.repeats_track_above(lane, start) {
-                Arc::make_mut(&mut span.hint).wordings.clear();
-            }
-            if to - left >= 1.5 {
-                // Idle bands in a row alternate their shades, so that they can be told apart.
-                let is_idle = hint.hue == Hue::Grey;
-                idle_count = if is_idle { idle_count + 1 } else { 0 };
-                span.is_darker = is_idle && idle_count % 2 == 0;
 
-                // A box replaces the marks in it, which only works if it can show its word.
-                let may_be_box =
-                    || self.view.selection.shares_marks() && self.painter.has_room_for_word(&span);
-                if span.is_solid() && !may_be_box() {
-                    let plain = Arc::make_mut(&mut span.hint);
-                    plain.shape = BandShape::Plain;
-                    plain.footnote = None;
+            // The user may have zoomed out so far that a box holds only a shorter word.
+            if span.is_solid() && !self.is_draft {
+                let mut wordings = span.hint.wordings.clone().into_iter();
+                while !self.painter.has_room_for_word(&span)
+                    && let Some(word) = wordings.next()
+                {
+                    span.word = word;
                 }
-                self.bands.push(span);
             }
+            // A box replaces the marks in it, which only works if it can show its word.
+            let has_room = self.is_draft || self.painter.has_room_for_word(&span);
+            if span.is_solid() && !(self.view.selection.shares_marks() && has_room) {
+                let plain = Arc::make_mut(&mut span.hint);
+                plain.shape = BandShape::Plain;
+                plain.footnote = None;
+            }
+            self.bands.push(span);
         }
-    }
-
-    fn repeats_track_above(&self, lane: usize, start: &BandStart) -> bool {
-        let is_same =
-            |above: &BandStart| (above.record, &above.band) == (start.record, &start.band);
-        self.drawing.lanes.all[lane].is_continuation
-            && self.drawing.bands(lane - 1).iter().any(is_same)
     }
 
     /// Where the band that has not ended stops, if not at the edge. A transaction in progress, and
     /// any state on an axis that goes on into an unknown future, reaches only as far as the run has
     /// got, with room for its name.
-    fn end_of_last_band(&self, band: &BandHint, from: f32) -> Option<f32> {
-        let name = if band.shape == BandShape::Solid {
-            band.wordings.first()?
-        } else if self.has_unknown_future() {
-            band.wordings.last()?
-        } else {
+    fn end_of_last_band(&self, band: &BandHint, word: &str, from: f32) -> Option<f32> {
+        if band.shape != BandShape::Solid && !self.has_unknown_future() {
             return None;
-        };
-        let name_end = from + Font::SMALL.bold().width(name) + SMALL_FONT;
+        }
+        let name_end = from + Font::SMALL.bold().width(word) + 2.0 * SMALL_FONT;
         Some(self.x_of_known_end()?.max(name_end))
     }
 
@@ -136,7 +150,9 @@ impl RunRow<'_> {
                 y: self.lane_y(lane),
                 from: from.unwrap_or(f32::MIN).max(self.plot.x),
                 to: to.unwrap_or(f32::MAX).min(self.plot.right()),
+                word: Wording::Full.of_state(&cone.hint).into(),
                 hint: cone.hint,
+                records: cone.span,
                 is_darker: false,
             });
         }
@@ -147,10 +163,6 @@ impl RunRow<'_> {
         for band in self.bands.iter().filter(|band| band.is_solid()) {
             self.painter.draw_band(band);
         }
-    }
-
-    pub(super) fn label_bands(&mut self) {
-        self.painter.label_bands(&self.bands, self.view.rows > 1);
     }
 
     /// Draws a histogram of the events on each lane, with marks only for faults and search hits.

@@ -1,7 +1,9 @@
 //! Where the lab's cuts and the user's cross the lanes.
 
 use super::RunRow;
-use crate::layout::painter::{Font, Size, cut_position};
+use crate::layout::painter::{Font, Size, Sketch, cut_position};
+use crate::layout::placement::footprint::Footprint;
+use crate::layout::placement::{Anchor, Need, Node, Part};
 use crate::scene::theme::ColourRole;
 use crate::scene::{Point, Rect};
 use lightcone_trace::hints::CutHint;
@@ -11,73 +13,97 @@ use lightcone_trace::{NodeId, RecordId};
 const CUT_GAP: f32 = 22.0;
 /// How far a lab's cut runs straight beyond a band.
 const CUT_OVERHANG: f32 = 7.0;
-/// Its label may cross a few arrows.
-const LABEL_COST_MAX: f32 = 10.0;
 
 impl RunRow<'_> {
-    /// Draws the lab's own cuts, unless the user is drawing one.
-    pub(super) fn draw_hinted_cuts(&mut self) {
-        let cuts = if self.view.pointer.cut.is_none() {
-            self.drawing.cuts()
-        } else {
-            &[]
-        };
-        if let Some(error) = cuts.iter().find_map(|cut| cut.error.as_ref()) {
-            self.write_cut_error(error);
-        }
-        for cut in cuts.iter().filter(|cut| cut.error.is_none()) {
-            self.draw_hinted_cut(cut);
+    /// The lab's own cuts, unless the user is drawing one.
+    fn hinted_cuts(&self) -> &[CutHint] {
+        match self.view.pointer.cut {
+            None => self.drawing.cuts(),
+            Some(_) => &[],
         }
     }
 
-    fn write_cut_error(&mut self, error: &str) {
-        let style = Font::ERROR.with_halo();
+    /// What is wrong with one of those, and where that is written.
+    fn cut_error(&self) -> Option<(String, Rect)> {
+        let error = self
+            .hinted_cuts()
+            .iter()
+            .find_map(|cut| cut.error.as_ref())?;
         let room = self.painter.upright(self.plot.w, self.plot.h).w;
-        let text = style.truncate(error, room);
-        let Size { w, h } = self.painter.text_size(&text, style);
-        let rect = Rect { w, h, ..self.plot };
-        self.painter.placer.reserve(rect);
-        self.painter.write(rect, text, style);
+        let text = Font::ERROR.truncate(error, room);
+        let Size { w, h } = self.painter.text_size(&text, Font::ERROR);
+        Some((text, Rect { w, h, ..self.plot }))
     }
 
-    /// The line is broken at the lanes that have not reached it.
-    fn draw_hinted_cut(&mut self, cut: &CutHint) {
-        let reach = self.painter.band_half() + CUT_OVERHANG;
-        let crossing = |lane: usize| {
-            let id = *cut
-                .first_outside
-                .get(&self.drawing.lanes.all[lane].node)
-                .filter(|id| **id < self.times.record_count())?;
+    /// Each cut without an error, with the points at which it crosses the lanes that have reached it.
+    fn hinted_crossings(&self) -> Vec<(&CutHint, Vec<Option<Point>>)> {
+        let crossing = |cut: &CutHint, lane: usize| {
+            let id = cut.first_outside.get(&self.drawing.lanes.all[lane].node);
+            let id = *id.filter(|id| **id < self.times.record_count())?;
             Some((self.x_before(id, lane), self.lane_y(lane)))
         };
-        let crossings = Vec::from_iter((0..self.drawing.lanes.all.len()).map(crossing));
+        let lanes = 0..self.drawing.lanes.all.len();
+        let cuts = self.hinted_cuts().iter().filter(|cut| cut.error.is_none());
+        Vec::from_iter(
+            cuts.map(|cut| (cut, lanes.clone().map(|lane| crossing(cut, lane)).collect())),
+        )
+    }
 
-        let mut lines = cut_lines(&crossings, reach);
+    fn hinted_lines(&self) -> Vec<[Point; 2]> {
+        let reach = self.painter.band_half() + CUT_OVERHANG;
+        let cuts = self.hinted_crossings().into_iter();
+        let mut lines =
+            Vec::from_iter(cuts.flat_map(|(_, crossings)| cut_lines(&crossings, reach)));
         lines.retain(|[from, to]| {
             from.0.max(to.0) >= self.plot.x && from.0.min(to.0) <= self.plot.right()
         });
-        for [from, to] in lines {
-            self.painter
-                .line([from, to], 2.2, Some((6.0, 4.0)), ColourRole::Text, 0.9);
-            self.painter.placer.add_line(from, to, 1.0, usize::MAX);
+        lines
+    }
+
+    /// Keeps labels off the cuts, and adds the names of the lab's.
+    pub(super) fn add_cuts(&self, sketch: &mut Sketch) {
+        if let Some((_, area)) = self.cut_error() {
+            sketch.add_fixture(Part::Body, Footprint::of_rect(area));
+        }
+        for line in self.hinted_lines() {
+            sketch.add_line(line);
+        }
+        // On screen, the user's cut moves under the pointer, and labels would move with it.
+        if let Some((crossings, _)) = self.users_cut().filter(|_| self.view.footer) {
+            for &line in self.painter.cut_path(&crossings).array_windows() {
+                sketch.add_line(line);
+            }
         }
 
-        // The label goes below or above one of the crossings, preferably the lowest.
-        let style = Font::PLAIN.bold().with_halo();
-        let label = self.drawing.words.label(&cut.label);
-        let Size { w, h } = self.painter.text_size(&label, style);
-        let mut in_row = Vec::from_iter(crossings.into_iter().flatten());
-        in_row.retain(|at| self.is_in_row(at.0));
-        let rows = in_row
-            .into_iter()
-            .rev()
-            .flat_map(|(x, y)| [(x, y + reach), (x, y - reach - h)]);
-        let places = rows.flat_map(|(x, y)| {
-            [(x - w - 3.0, 0.0), (x - w / 2.0, 0.1), (x + 3.0, 0.2)]
-                .map(|(x, cost)| (Rect { x, y, w, h }, cost))
-        });
-        self.painter
-            .write_cheapest(places, LABEL_COST_MAX, &label, style);
+        for (cut, crossings) in self.hinted_crossings() {
+            let Some((x, y)) = crossings
+                .into_iter()
+                .flatten()
+                .rfind(|at| self.is_in_row(at.0))
+            else {
+                continue;
+            };
+            let end = Node {
+                half: (0.0, self.painter.band_half() + CUT_OVERHANG),
+                ..Node::point(y)
+            };
+            let node = sketch.add_node(end, x, None);
+            let name = self.drawing.words.label(&cut.label);
+            let anchor = Anchor::Event { node, side: 1.0 };
+            sketch
+                .chart
+                .add_note(anchor, Need::Essential, &name, Font::PLAIN.bold());
+        }
+    }
+
+    pub(super) fn draw_hinted_cuts(&mut self) {
+        if let Some((text, area)) = self.cut_error() {
+            self.painter.write(area, text, Font::ERROR.with_halo());
+        }
+        for line in self.hinted_lines() {
+            self.painter
+                .line(line, 2.2, Some((6.0, 4.0)), ColourRole::Text, 0.9);
+        }
     }
 
     /// A position between a record and the earlier marks of its lane.
@@ -101,10 +127,9 @@ impl RunRow<'_> {
             .fold((x - CUT_GAP).max(row_start), f32::max)
     }
 
-    pub(super) fn draw_cut(&mut self) {
-        let Some(cut) = &self.view.pointer.cut else {
-            return;
-        };
+    /// Where the user's cut crosses the lanes: in their order, and for each process.
+    fn users_cut(&self) -> Option<(Vec<Point>, Vec<Point>)> {
+        let cut = self.view.pointer.cut.as_ref()?;
         let lanes = (0..).zip(&self.painter.scene.lanes);
         let handles: Vec<Point> = lanes
             .zip(&cut.handles)
@@ -117,22 +142,20 @@ impl RunRow<'_> {
             .iter()
             .filter_map(|lane| handles.get(usize::from(lane.node)).copied())
             .collect();
+        Some((in_order, handles))
+    }
 
-        if self.view.footer {
-            // On paper, leave out the handles, which would look like events.
-            self.painter
-                .draw_cut(&in_order, &[], cut.backwards.is_empty(), None);
-
-            // Keep labels off the line.
-            for &[from, to] in self.painter.cut_path(&in_order).array_windows() {
-                self.painter.placer.add_line(from, to, 1.0, usize::MAX);
-            }
+    pub(super) fn draw_cut(&mut self) {
+        let Some((cut, (crossings, handles))) =
+            self.view.pointer.cut.as_ref().zip(self.users_cut())
+        else {
             return;
-        }
-
+        };
+        // On paper, leave out the handles, which would look like events.
+        let handles = if self.view.footer { &[] } else { &handles[..] };
         let chosen = cut.chosen.map(usize::from);
         self.painter
-            .draw_cut(&in_order, &handles, cut.backwards.is_empty(), chosen);
+            .draw_cut(&crossings, handles, cut.backwards.is_empty(), chosen);
     }
 
     /// `bound` is the first record outside the cut.

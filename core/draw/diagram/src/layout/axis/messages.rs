@@ -13,8 +13,6 @@ use lightcone_trace::{DropReason, RecordId};
 /// The opacity of an arrow that only passes through the picture, or is beside the point of an
 /// explanation.
 const MINOR_ALPHA: f32 = 0.35;
-/// With more arrows than this on a screen, none is labelled.
-const LABELLED_ARROWS_MAX: usize = 900;
 /// How far the arrow of a held message reaches towards its receiver.
 const HELD_FRACTION: f32 = 0.85;
 /// A still picture must show where a message in transit is going. So its arrow is at least this
@@ -51,7 +49,9 @@ impl RunRow<'_> {
         lines.retain(|line| {
             line.hitbox.to.0 >= self.plot.x - 8.0 && line.hitbox.from.0 <= self.plot.right() + 8.0
         });
-        self.move_crosses_off_arrows(&mut lines);
+        if !self.is_draft {
+            self.move_crosses_off_arrows(&mut lines);
+        }
         lines
     }
 
@@ -100,9 +100,9 @@ impl RunRow<'_> {
             return;
         }
 
-        let mut placer = LabelPlacer::new(self.painter.placer.bounds);
+        let mut placer = LabelPlacer::new(self.painter.bounds);
         for line in others {
-            placer.add_line(line.hitbox.from, line.hitbox.to, 1.0, 0);
+            placer.add_line(line.hitbox.from, line.hitbox.to);
         }
 
         // Only the story axis lets a cross move in time. On the others, its position says exactly
@@ -128,7 +128,7 @@ impl RunRow<'_> {
                 .iter()
                 .filter(|&dx| to.0 + dx > from.0)
                 .flat_map(|&dx| [0.0, 0.5, -0.5, 1.0, -1.0].map(|share| place(dx, share * reach)));
-            if placer.crossings(&place(0.0, 0.0).0, None) > 0.0
+            if (0.5..FORBIDDEN).contains(&placer.cover(&place(0.0, 0.0).0))
                 && let Some((room, _)) = placer.cheapest(&mut places, FORBIDDEN)
             {
                 line.hitbox.to = centre(room);
@@ -182,11 +182,14 @@ impl RunRow<'_> {
         };
 
         let mut line = self.styled_line(hitbox, &drawn.hint, end);
-        if !line.wordings.is_empty() {
-            line.wordings = self.drawing.wordings_of(drawn);
-            line.bare_label = self.drawing.label_without_value(drawn);
-        } else if self.drawing.ends_in_foreign_box(drawn) {
-            line.wordings = self.drawing.label_without_box(drawn);
+        line.start = self.drawing.marked_record(drawn.start);
+        line.arrival = Some(
+            self.drawing
+                .marked_record(drawn.arrival.unwrap_or(arrow.end)),
+        );
+        line.label = self.drawing.label_of(drawn);
+        if line.label.is_empty() && self.drawing.ends_in_foreign_box(drawn) {
+            line.label = self.drawing.label_without_box(drawn);
         }
         if end != ArrowEnd::Lost {
             line.alpha = line.alpha.min(self.drawing.alpha_of(arrow.end));
@@ -200,7 +203,10 @@ impl RunRow<'_> {
         let is_passing = from.0 < self.plot.x && to.0 > self.plot.right() && self.view.rows <= 1;
         if (is_thin || is_passing) && !self.is_evidence(&hitbox) {
             line.alpha = line.alpha.min(MINOR_ALPHA);
-            line.wordings = Vec::new();
+        }
+        // Only what the explanation is about keeps its label.
+        if line.alpha <= MINOR_ALPHA && self.drawing.focus().is_none() || is_thin || is_passing {
+            line.label.clear();
         }
         line
     }
@@ -213,6 +219,8 @@ impl RunRow<'_> {
         line.hitbox.from = line.hitbox.to;
         line.hitbox.to = to;
         line.end = ArrowEnd::Head(gap);
+        line.start = line.arrival?;
+        line.arrival = Some(self.drawing.marked_record(drawn.arrow.end));
         Some(line.into_wait(self.drawing.words.label("waits")))
     }
 
@@ -224,12 +232,13 @@ impl RunRow<'_> {
         } else if !self.view.pointer.evidence.is_empty() && self.drawing.focus().is_none() {
             line.alpha = MINOR_ALPHA;
         }
-
-        let is_crowded = self.drawing.arrows.len() > self.painter.per_screen(LABELLED_ARROWS_MAX);
-        if !hitbox.link && line.alpha >= 1.0 && !is_crowded {
-            line.wordings = self
-                .drawing
-                .message_wordings(hitbox.message, hitbox.copy, hint);
+        if hitbox.in_flight {
+            line.start = self.drawing.marked_record(hitbox.origin);
+            if !hitbox.link && line.alpha >= 1.0 {
+                line.label = self
+                    .drawing
+                    .message_label(hitbox.message, hitbox.copy, hint);
+            }
         }
         line
     }

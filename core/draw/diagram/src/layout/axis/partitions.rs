@@ -2,8 +2,8 @@
 //! arrows between other lanes would seem to cross it.
 
 use super::RunRow;
-use crate::layout::painter::NO_ROUND;
-use crate::layout::painter::{FORBIDDEN, Font, Size};
+use crate::layout::painter::{Font, SMALL_FONT, Sketch};
+use crate::layout::placement::{Anchor, Need};
 use crate::scene::{Point, Rect};
 use crate::select::drawing::Side;
 use lightcone_trace::RecordId;
@@ -13,13 +13,9 @@ use lightcone_trace::hints::Hue;
 const PADDING_MAX: f32 = 30.0;
 /// A partition that has only just begun must be seen too.
 const NEW_BOX_WIDTH: f32 = 28.0;
-/// The cost for a word of lying on the edge of a box.
-const EDGE_COST: f32 = 0.5;
-/// How far a name may move along its box to avoid marks.
-const NAME_SHIFTS: [f32; 5] = [4.0, 16.0, 32.0, 56.0, 88.0];
 
 impl RunRow<'_> {
-    pub(super) fn draw_partitions(&mut self) {
+    pub(super) fn collect_sides(&mut self) {
         for side in self.drawing.sides() {
             let from = self.projection.x_of(side.start);
             let to = match (side.end, self.x_of_known_end()) {
@@ -37,22 +33,7 @@ impl RunRow<'_> {
                     w: right - left,
                     h: bottom - top,
                 };
-                self.painter.shade_side(area);
                 self.sides.push((side, area));
-            }
-        }
-    }
-
-    /// The outlines lie on top of the bands, which would otherwise hide much of a box.
-    pub(super) fn outline_partitions(&mut self) {
-        for (side, area) in &self.sides {
-            self.painter.outline_side(*area, side.number);
-            let placer = &mut self.painter.placer;
-            for x in [area.x, area.right()] {
-                placer.add_line((x, area.y), (x, area.bottom()), EDGE_COST, NO_ROUND);
-            }
-            for y in [area.y, area.bottom()] {
-                placer.add_line((area.x, y), (area.right(), y), EDGE_COST, NO_ROUND);
             }
         }
     }
@@ -75,22 +56,29 @@ impl RunRow<'_> {
         Some((self.projection.x_of(id), area.y))
     }
 
-    /// Writes the names of the sides that have one, at the upper or the lower edge of their boxes.
-    pub(super) fn label_partitions(&mut self) {
-        let font = Font::SMALL.in_hue(Hue::Purple).with_halo();
+    /// Adds the edges of the boxes, and the names of the sides that have one.
+    pub(super) fn add_partitions(&self, sketch: &mut Sketch) {
         for (side, area) in &self.sides {
+            if !self.is_draft {
+                for y in [area.y, area.bottom()] {
+                    sketch.add_line([(area.x, y), (area.right(), y)]);
+                }
+            }
             let Some(name) = &side.name else { continue };
-            let Size { w, h } = self.painter.text_size(name, font);
-            // A box at the end of the picture may be narrower than its name.
-            let places = NAME_SHIFTS
-                .into_iter()
-                .chain([-w - NAME_SHIFTS[0]])
-                .flat_map(|shift| {
-                    let x = area.x + shift;
-                    [area.y + 1.0, area.bottom() - h - 1.0]
-                        .map(|y| (Rect { x, y, w, h }, 0.03 * shift.abs()))
-                });
-            self.painter.write_cheapest(places, FORBIDDEN, name, font);
+            // The name stands at the upper edge. A box may be narrower than that.
+            let font = Font::SMALL.in_hue(Hue::Purple);
+            let y = area.y + 1.0 + self.painter.upright(font.width(name), SMALL_FONT + 2.0).h / 2.0;
+            let start = self
+                .drawing
+                .records
+                .contains(&side.start)
+                .then_some(side.start);
+            let anchor = Anchor::Band {
+                y,
+                span: [start.map(|id| sketch.node_at((area.x, y), Some(id))), None],
+                sides: [true, false],
+            };
+            sketch.chart.add_note(anchor, Need::Essential, name, font);
         }
     }
 }

@@ -51,6 +51,24 @@ impl<'a> Projection<'a> {
         }
     }
 
+    /// All of a scale, at its own size.
+    pub(super) fn of_draft(
+        times: Times<'a>,
+        view: &'a DiagramView,
+        scale: &'a AxisScale,
+        left: f32,
+    ) -> Projection<'a> {
+        Projection {
+            times,
+            view,
+            scale: Some(scale),
+            from: 0.0,
+            to: scale.length(),
+            left,
+            width: scale.length() as f32,
+        }
+    }
+
     fn to_screen(&self, at: f64) -> f32 {
         self.left + ((at - self.from) / (self.to - self.from) * f64::from(self.width)) as f32
     }

@@ -3,181 +3,188 @@
 
 use super::RunRow;
 use super::guides::Guide;
-use crate::layout::painter::NO_ROUND;
-use crate::layout::painter::{FORBIDDEN, Font, Size};
-use crate::scene::geometry::centre;
+use crate::layout::painter::{ArrowLine, Font, Sketch};
+use crate::layout::placement::{Anchor, Chart, Form, Label, Need, Place, Placement, Subject};
+use crate::scene::geometry::distance;
 use crate::scene::marks::point_before_end;
 use crate::scene::theme::ColourRole;
 use crate::scene::{Point, Rect, Shape, ShapeOwner};
 use crate::select::steps::KeyEvent;
-use lightcone_base::sort::sort_by;
-use lightcone_trace::{RecordId, RecordKind};
+use lightcone_trace::RecordId;
+use std::ops::Range;
 
 pub(super) const NUMBER_RADIUS: f32 = 9.5;
+/// The distance between the centres of two numbers at one event.
+const NUMBER_PITCH: f32 = 2.0 * NUMBER_RADIUS + 2.0;
 /// The ring around the cross of a loss that is a step.
 const LOSS_RING_RADIUS: f32 = 7.5;
-/// The distances by which a number may move along its lane.
-const SHIFTS: [f32; 11] = [
-    0.0, 12.0, -12.0, 22.0, -22.0, 34.0, -34.0, 48.0, -48.0, 66.0, -66.0,
-];
-/// A number that has moved further than this is joined to its mark by a line.
+/// A number that is further than this from the edge of its band is joined to its mark by a line.
 const LEADER_PX: f32 = 20.0;
+/// The room between a number and what the lab says about its event, and the prices of writing that on its
+/// left, and of leaving it out.
+const CALLOUT_GAP: f32 = 5.0;
+const CALLOUT_ON_LEFT: f32 = 14.0;
+const CALLOUT_MISSING: f32 = 400.0;
+const CALLOUT_FONT: Font = Font::SMALL.bold().with_halo();
 
-/// Where a step's number goes.
-struct PlacedNumber {
-    /// The step's position among the view's key events.
-    step: usize,
-    /// Where the step's event is drawn.
-    at: Point,
-    centre: Point,
-    /// The position of the event's mark among the drawing's marks, if it has one.
-    mark: Option<usize>,
+/// Where a step's event is drawn.
+#[derive(Clone, Copy, PartialEq)]
+enum StepSpot {
+    /// By its position among the drawing's marks.
+    Mark(usize),
+    /// The cross of a lost message.
+    Loss(Point),
+    /// One lane, or the corner of a partition.
+    Unmarked(Point),
+    /// A line across all lanes.
+    Across(Point),
 }
 
 impl RunRow<'_> {
-    /// Keeps words off the lines that steps without a mark will get.
-    pub(super) fn reserve_step_lines(&mut self) {
-        for &KeyEvent { id, ref step, .. } in &self.view.selection.excerpt.events {
-            if step.figure
-                && !self.view.is_timeline()
-                && self.partition_corner(id).is_none()
-                && self.drawing.records.contains(&id)
-                && self.drawing.mark_of(id).is_none()
-                && self.drawing.kind_of(id) != RecordKind::Drop
-            {
-                let x = self.projection.x_of(id);
-                let top = self.plot.y + 2.0 * NUMBER_RADIUS + 10.0;
-                self.painter
-                    .placer
-                    .add_line((x, top), (x, self.plot.bottom()), 0.5, NO_ROUND);
-            }
-        }
-    }
-
-    /// Draws the steps. Returns the marks whose callouts it has written.
-    pub(super) fn draw_steps(&mut self) -> Vec<usize> {
-        let numbers = self.place_numbers();
-        for at_one_event in numbers.chunk_by(|a, b| a.at == b.at) {
-            // Several numbers at one event must read from left to right, so hand out their places
-            // in that order.
-            let mut centres: Vec<Point> = at_one_event.iter().map(|number| number.centre).collect();
-            sort_by(&mut centres, |a, b| a.0.total_cmp(&b.0));
-            for (number, centre) in at_one_event.iter().zip(centres) {
-                self.draw_number(centre, number.step);
-            }
-        }
-
-        let mut written = Vec::new();
-        for PlacedNumber { centre, mark, .. } in numbers {
-            if let Some(mark) = mark
-                && !written.contains(&mark)
-                && self.write_callout(centre, mark)
-            {
-                written.push(mark);
-            }
-        }
-        written
-    }
-
-    /// Finds places for the numbers that stand beside their events.
-    fn place_numbers(&mut self) -> Vec<PlacedNumber> {
+    /// The steps that the lanes show, each with its position in the list and its place.
+    fn shown_steps(&self, lines: &[ArrowLine]) -> Vec<(usize, &KeyEvent, StepSpot)> {
         let mut in_columns = Vec::new();
         if self.has_columns() {
             in_columns.extend((0..self.spots.len()).filter_map(|mark| self.step_in_heading(mark)));
         }
         let has_names = self.drawing.steps_name_events();
-        let mut numbers = Vec::new();
-        for (step, event) in self.view.selection.excerpt.events.iter().enumerate() {
+        let is_shown = |&(step, event): &(usize, &KeyEvent)| {
             let is_violation = self.drawing.is_violation(event.id);
-            let is_named = has_names && (event.is_automatic() || self.view.footer);
-            if in_columns.contains(&step)
-                || self.is_identified_otherwise(event)
-                || (is_named && !is_violation)
-            {
-                continue;
-            }
-            if let Some(at) = self.mark_step(event.id)
-                && self.view.selection.excerpt.numbered
-                && !is_named
-                && !self.view.is_timeline()
-                && let Some(centre) = self.place_number(at)
-            {
-                numbers.push(PlacedNumber {
-                    step,
-                    at,
-                    centre,
-                    mark: self.drawing.mark_of(event.id),
-                });
-            }
-        }
-        numbers
+            let is_identified_otherwise = event.is_automatic()
+                && (!event.step.figure || self.view.is_timeline() && !is_violation);
+            let has_own_line = is_violation || !(has_names && self.is_named(event));
+            has_own_line && !is_identified_otherwise && !in_columns.contains(&step)
+        };
+        let events = self.view.selection.excerpt.events.iter().enumerate();
+        let spots = events.filter(is_shown);
+        Vec::from_iter(
+            spots.filter_map(|(step, event)| {
+                Some((step, event, self.spot_of_step(event.id, lines)?))
+            }),
+        )
     }
 
-    /// Whether a step needs neither a number nor a line among the lanes.
-    fn is_identified_otherwise(&self, event: &KeyEvent) -> bool {
-        if !event.is_automatic() {
-            return false;
-        }
-        !event.step.figure || self.view.is_timeline() && !self.drawing.is_violation(event.id)
+    /// Whether a step's sentence has the name of its event, if the events have names.
+    fn is_named(&self, event: &KeyEvent) -> bool {
+        event.is_automatic() || self.view.footer
     }
 
-    /// Makes sure that a step is visible, and returns where it is. `None` if it is not in this row.
-    ///
-    /// A step without a mark gets a ring if it is a loss, an anchor if it concerns one place, and
-    /// otherwise a line across the lanes.
-    fn mark_step(&mut self, id: RecordId) -> Option<Point> {
+    /// `None` if the step is not in this row.
+    fn spot_of_step(&self, id: RecordId, lines: &[ArrowLine]) -> Option<StepSpot> {
         if !self.drawing.records.contains(&id) {
             return None;
         }
-        if let Some(spot) = self.spot_of(id) {
-            return self.is_in_row(spot.x).then_some(spot.at);
+        if let Some(mark) = self.drawing.mark_of(id) {
+            return self
+                .is_in_row(self.spots[mark].x)
+                .then_some(StepSpot::Mark(mark));
         }
         let x = self.projection.x_of(id);
         if !self.is_in_row(x) {
             return None;
         }
-
-        let mut arrows = self.painter.scene.arrows.iter();
-        if let Some(at) = arrows
-            .find(|arrow| arrow.end == Some(id))
-            .map(|arrow| arrow.to)
-        {
-            let ring = Shape::Ring {
-                at,
-                r: LOSS_RING_RADIUS,
-                width: 0.8,
-                filled: false,
-            };
-            self.painter.owner = Some(ShapeOwner::Event(id));
-            self.painter.add(ring, ColourRole::Muted, 1.0);
-            self.painter.owner = None;
-            self.painter.add_hitbox(id, (x, at.1), true);
-            return Some(at);
+        if let Some(line) = lines.iter().find(|line| line.hitbox.end == Some(id)) {
+            return Some(StepSpot::Loss(line.hitbox.to));
         }
-
         let on_lane = self
             .drawing
             .lane_of_step(id)
             .map(|lane| (x, self.lane_y(lane)));
-        let place = self.partition_corner(id).or(on_lane);
-        let first_lane = self.painter.lane_ys.first().copied();
-        let at = place.unwrap_or((x, first_lane.unwrap_or(self.plot.y)));
-        self.locate_unmarked(id, at);
+        let first_lane = (
+            x,
+            self.painter.lane_ys.first().copied().unwrap_or(self.plot.y),
+        );
+        Some(match self.partition_corner(id).or(on_lane) {
+            Some(at) => StepSpot::Unmarked(at),
+            // A violation has a line of its own.
+            None if self.drawing.is_violation(id) => StepSpot::Unmarked(first_lane),
+            None => StepSpot::Across(first_lane),
+        })
+    }
 
-        // A violation has a line of its own, and its number goes to the event that completes it. One that
-        // is long past has only prepared it.
-        let mut violations = self.drawing.violations().into_iter();
-        if let Some(violation) = violations.find(|violation| violation.id == Some(id)) {
-            return self
-                .ring_of(&violation)
-                .filter(|ring| ring.0 > x - 1.0)
-                .or(Some(at));
+    /// Adds the numbers. Returns the marks whose callouts stand beside them.
+    pub(super) fn add_steps(&self, sketch: &mut Sketch, lines: &[ArrowLine]) -> Vec<usize> {
+        let is_numbered = self.view.selection.excerpt.numbered && !self.view.is_timeline();
+        let has_names = self.drawing.steps_name_events();
+        let violations = self.drawing.violations();
+        let mut numbers = Vec::new();
+        for (step, event, spot) in self.shown_steps(lines) {
+            // A violation's number goes to the event that completes it. One that is long past has only
+            // prepared it.
+            let violation = violations
+                .iter()
+                .find(|violation| violation.id == Some(event.id));
+            let culprit = violation.and_then(|violation| violation.culprit);
+            let culprit = culprit.filter(|&id| self.times.us(id) == self.times.us(event.id));
+            let ring = culprit.and_then(|id| self.drawing.mark_of(id));
+            let node = match (spot, ring) {
+                (StepSpot::Mark(mark), _) | (_, Some(mark)) => mark,
+                (StepSpot::Loss(at) | StepSpot::Unmarked(at), None) => {
+                    sketch.node_at(at, Some(event.id))
+                }
+                (StepSpot::Across(at), None) => {
+                    if !self.is_draft {
+                        sketch.add_line([at, (at.0, self.plot.bottom())]);
+                    }
+                    sketch.node_at(at, Some(event.id))
+                }
+            };
+            if is_numbered && !(has_names && self.is_named(event)) {
+                numbers.push((step, node));
+            }
         }
-        if place.is_none() {
-            self.guides
-                .push(Guide::step(x, self.plot.y + 2.0..self.plot.bottom() - 6.0));
+
+        let mut with_callouts = Vec::new();
+        for at_one_event in numbers.chunk_by(|a, b| (a.0 + 1, a.1) == *b) {
+            let (first, node) = at_one_event[0];
+            let mark = self.drawing.marks.get(node);
+            let callout = mark.and_then(|mark| mark.callout.as_deref());
+            with_callouts.extend(callout.map(|_| node));
+            // Clocks have the usual side.
+            let side = self.side_of(sketch.chart.nodes[node].y);
+            let has_clock = mark.is_some_and(|mark| mark.clock.is_some());
+            sketch.chart.add_label(Label {
+                subject: Subject::Number(first..first + at_one_event.len()),
+                anchor: Anchor::Event {
+                    node,
+                    side: if has_clock { -side } else { side },
+                },
+                need: Need::Essential,
+                font: CALLOUT_FONT,
+                forms: forms_of_numbers(at_one_event.len(), callout),
+            });
         }
-        Some(at)
+        with_callouts
+    }
+
+    /// Makes sure that each step is visible. One without a mark gets a ring if it is a loss, an anchor if it
+    /// concerns one place, and otherwise a line across the lanes.
+    pub(super) fn mark_steps(&mut self, lines: &[ArrowLine]) {
+        let steps = self.shown_steps(lines).into_iter();
+        for (id, spot) in Vec::from_iter(steps.map(|(_, event, spot)| (event.id, spot))) {
+            match spot {
+                StepSpot::Mark(_) => {}
+                StepSpot::Loss(at) => {
+                    let ring = Shape::Ring {
+                        at,
+                        r: LOSS_RING_RADIUS,
+                        width: 0.8,
+                        filled: false,
+                    };
+                    self.painter.owner = Some(ShapeOwner::Event(id));
+                    self.painter.add(ring, ColourRole::Muted, 1.0);
+                    self.painter.owner = None;
+                    self.painter
+                        .add_hitbox(id, (self.projection.x_of(id), at.1), true);
+                }
+                StepSpot::Unmarked(at) => self.locate_unmarked(id, at),
+                StepSpot::Across(at) => {
+                    self.locate_unmarked(id, at);
+                    let ys = self.plot.y + 2.0..self.plot.bottom() - 6.0;
+                    self.guides.push(Guide::step(at.0, ys));
+                }
+            }
+        }
     }
 
     /// Gives a record without a mark its place in an SVG file, and for the pointer.
@@ -190,116 +197,89 @@ impl RunRow<'_> {
             .add_hitbox(id, at, self.drawing.kind_of(id).ticks());
     }
 
-    /// Returns the centre of a number. A caption refers to it, so if there is no room beside its
-    /// event, it takes the nearest free place.
-    fn place_number(&mut self, at: Point) -> Option<Point> {
-        let side = 2.0 * NUMBER_RADIUS;
-        let offset = self.painter.band_half() + NUMBER_RADIUS + 3.0;
-        let beside = self.number_places_beside(at, offset);
-        let grid = (-30..=30).map(|i| 4.0 * i as f32);
-        let place_at = |dx: f32, dy: f32| {
-            let rect = Rect::around((at.0 + dx, at.1 + dy), side, side);
-            (rect, 0.1 * dx.hypot(dy))
+    /// Draws the numbers at one event, with the callout beside them.
+    pub(super) fn draw_numbers(
+        &mut self,
+        chart: &Chart,
+        placement: &Placement,
+        label: &Label,
+        place: &Place,
+        steps: Range<usize>,
+    ) {
+        let Anchor::Event { node, .. } = label.anchor else {
+            return;
         };
-        let further = grid
-            .clone()
-            .flat_map(|dx| grid.clone().map(move |dy| place_at(dx, dy)));
-        let placer = &mut self.painter.placer;
-        let place = placer
-            .place_off_arrows(beside.into_iter(), FORBIDDEN)
-            .or_else(|| placer.place_anyhow(&Vec::from_iter(further), FORBIDDEN))?;
-        let centre = centre(place);
+        let middle = chart.pivot_of(label, place);
+        let to_right = |px: f32| {
+            let (dx, dy) = chart.turned((px, 0.0));
+            (middle.0 + dx, middle.1 + dy)
+        };
+        self.join_to_mark(
+            middle,
+            placement.point_of(chart, node),
+            chart.nodes[node].half,
+        );
 
-        // Join the number to its event with a line if it could be mistaken for another's.
-        let is_far = (centre.0 - at.0).abs() > LEADER_PX || (centre.1 - at.1).abs() > offset + 1.0;
-        let is_nearer_to_other_mark = self.spots.iter().any(|spot| {
-            spot.at != at
-                && spot.at.1 == at.1
-                && (spot.at.0 - centre.0).abs() < (at.0 - centre.0).abs()
-        });
-        if is_far || is_nearer_to_other_mark {
-            let chip = self
-                .spots
-                .iter()
-                .find(|spot| spot.at == at && spot.chip.is_some());
-            let end = match chip.map(|spot| self.painter.spot_rect(spot)) {
-                Some(chip) => (
-                    centre.0.clamp(chip.x, chip.right()),
-                    centre.1.clamp(chip.y, chip.bottom()),
-                ),
-                None => point_before_end(centre, at, self.painter.mark_radius() + 2.0),
-            };
-            self.painter
-                .line([centre, end], 1.0, None, ColourRole::Text, 0.8);
+        let half_row = NUMBER_PITCH * (steps.len() - 1) as f32 / 2.0;
+        for (position, step) in steps.enumerate() {
+            self.draw_number(to_right(NUMBER_PITCH * position as f32 - half_row), step);
         }
-        Some(centre)
+        let form = &label.forms[place.form];
+        if let [callout] = &form.lines[..] {
+            let reach = half_row + NUMBER_RADIUS + CALLOUT_GAP + CALLOUT_FONT.width(callout) / 2.0;
+            let at = to_right(reach.copysign(-form.pivot));
+            self.painter
+                .write(Rect::around(at, 0.0, 0.0), callout.clone(), CALLOUT_FONT);
+        }
     }
 
-    /// The places for a number in two rows on each side of its event's lane, with their penalties.
-    /// The inner rows are `offset` pixels from the event.
-    fn number_places_beside(&self, at: Point, offset: f32) -> Vec<(Rect, f32)> {
-        // Prefer the side above the lane, except on the lowest of several lanes.
-        let is_lowest = matches!(self.painter.lane_ys[..], [_, .., last] if at.1 >= last - 1.0);
-        let outwards = if is_lowest { 1.0 } else { -1.0 };
-        let rows = [
-            (outwards, 0.0),
-            (-outwards, 0.05),
-            (1.9 * outwards, 1.6),
-            (-1.9 * outwards, 1.65),
-        ];
-
-        let side = 2.0 * NUMBER_RADIUS;
-        let mut places = Vec::new();
-        for shift in SHIFTS {
-            for (row, row_penalty) in rows {
-                let rect = Rect::around((at.0 + shift, at.1 + row * offset), side, side);
-                // The room beside arrows belongs to their labels.
-                let nearby = self.painter.placer.crossings(&rect.padded(12.0, 4.0), None);
-                let penalty = row_penalty + shift.abs() * 0.02 + 0.12 * nearby.min(3.0);
-                places.push((rect, penalty));
-            }
+    /// Joins a number to its event with a line if it could be mistaken for another's.
+    fn join_to_mark(&mut self, number: Point, at: Point, (half_width, half_height): Point) {
+        let reach = half_height.max(self.painter.band_half()) + LEADER_PX;
+        let is_far = (number.0 - at.0).abs() > LEADER_PX || (number.1 - at.1).abs() > reach;
+        let is_nearer =
+            |other: Point| other != at && distance(other, number) < distance(at, number);
+        if is_far || self.spots.iter().any(|spot| is_nearer(spot.at)) {
+            let end = point_before_end(number, at, half_width.min(half_height) + 1.0);
+            self.painter
+                .line([number, end], 1.0, None, ColourRole::Text, 0.8);
         }
-        places
     }
 
     /// Draws the number of the step at a position in the list. The step that the cursor has reached
     /// last stands out.
     pub(super) fn draw_number(&mut self, centre: Point, step: usize) {
-        let reached = self
-            .view
-            .selection
-            .excerpt
-            .events
-            .partition_point(|event| event.id < self.moment.position);
+        let events = &self.view.selection.excerpt.events;
+        let reached = events.partition_point(|event| event.id < self.moment.position);
         let ink = if self.view.cursor.now_us.is_some() && step + 1 == reached {
             ColourRole::Accent
         } else {
             ColourRole::Text
         };
-        if let Some(number) = self.view.selection.excerpt.events[step].number {
+        if let Some(number) = events[step].number {
             self.painter.draw_number(centre, NUMBER_RADIUS, number, ink);
         }
     }
+}
 
-    /// Writes a mark's callout beside its step's number, if there is room.
-    fn write_callout(&mut self, number: Point, mark: usize) -> bool {
-        let Some(text) = &self.drawing.marks[mark].callout else {
-            return false;
-        };
-        let style = Font::SMALL.bold().with_halo();
-        let Size { w, h } = self.painter.text_size(text, style);
-        let gap = NUMBER_RADIUS + 5.0;
-        let y = number.1 - h / 2.0;
-        let rise = NUMBER_RADIUS + h / 2.0 + 1.0;
-        let corners = [
-            (number.0 + gap, y, 0.0),
-            (number.0 - gap - w, y, 0.1),
-            (number.0 - w / 2.0, y - rise, 0.2),
-            (number.0 - w / 2.0, y + rise, 0.2),
-            (number.0 + NUMBER_RADIUS - w, y + rise, 0.3),
-            (number.0 - NUMBER_RADIUS, y + rise, 0.3),
-        ];
-        let places = corners.map(|(x, y, penalty)| (Rect { x, y, w, h }, penalty));
-        self.painter.write_cheapest(places, 1.2, text, style)
+/// Some numbers in a row: with a callout on their right or their left, and alone.
+fn forms_of_numbers(count: usize, callout: Option<&str>) -> Vec<Form> {
+    let width = NUMBER_PITCH * (count - 1) as f32 + 2.0 * NUMBER_RADIUS;
+    let form = |price: f32, side: f32, text: Option<&str>| {
+        let text_px = text.map_or(0.0, |text| CALLOUT_GAP + CALLOUT_FONT.width(text));
+        Form {
+            price,
+            lines: Vec::from_iter(text.map(String::from)),
+            size: (width + text_px, 2.0 * NUMBER_RADIUS),
+            pivot: -side * text_px / 2.0,
+        }
+    };
+    match callout {
+        None => vec![form(0.0, 0.0, None)],
+        Some(_) => vec![
+            form(0.0, 1.0, callout),
+            form(CALLOUT_ON_LEFT, -1.0, callout),
+            form(CALLOUT_MISSING, 0.0, None),
+        ],
     }
 }

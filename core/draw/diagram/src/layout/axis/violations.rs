@@ -11,8 +11,8 @@ use crate::select::source::Source;
 use crate::select::words::Words;
 
 pub(super) const LINE_PX: f32 = 16.0;
-/// A longer explanation is left to the steps and to "Why?".
-const EXPLANATION_LINES_MAX: usize = 2;
+/// A longer explanation is left to the steps and to "Why?", in every size. It is about two lines on screen.
+const EXPLANATION_PX_MAX: f32 = 1_450.0;
 /// Between the name of the rule and the explanation.
 const GAP_PX: f32 = 8.0;
 /// Between the last row and the legend.
@@ -77,10 +77,10 @@ impl ViolationRow {
         .unwrap_or_else(|| words.label(&format!("rule violated{when}")));
 
         let text = words.sentences(&violation.explanation);
-        let mut explanation = EXPLANATION_FONT.wrap(&text, width);
-        if explanation.len() > EXPLANATION_LINES_MAX {
-            explanation.clear();
-        }
+        let explanation = match EXPLANATION_FONT.width(&text) <= EXPLANATION_PX_MAX {
+            true => EXPLANATION_FONT.wrap(&text, width),
+            false => Vec::new(),
+        };
         ViolationRow {
             is_one_line: Font::ERROR.width(&verdict) + GAP_PX + EXPLANATION_FONT.width(&text)
                 <= width,
@@ -127,7 +127,7 @@ impl RunRow<'_> {
     }
 
     /// Where the event is drawn that completes a violation, if it is in this row.
-    pub(super) fn ring_of(&self, violation: &Violation) -> Option<Point> {
+    fn ring_of(&self, violation: &Violation) -> Option<Point> {
         let spot = self.spot_of(violation.culprit?)?;
         self.is_in_row(spot.x).then_some(spot.at)
     }

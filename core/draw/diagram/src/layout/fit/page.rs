@@ -6,26 +6,28 @@
 use super::{FigureRequest, FigureSize, Fitter};
 use crate::layout::figure::RunFigure;
 use crate::layout::preset::FigurePreset;
-use crate::layout::rows::{Paper, Style, VerticalLayout};
+use crate::layout::rows::{Paper, Style};
 use crate::layout::view::{DiagramView, Mode};
 use crate::scene::geometry::Orientation;
 
 /// More marks fill over ten pages, and are drawn along an axis instead.
 pub(crate) const ROWS_MARKS_MAX: usize = 1_500;
 
-/// From the most generous to the tightest, each with the share of the page that the figure may fill
-/// before its repair.
-const STYLES: [(Style, f32); 9] = [
-    (Style::new(2.2, 0.0), 0.4),
-    (Style::new(1.4, 0.0), 0.8),
-    (Style::PLAIN, 0.97),
-    (Style::new(0.7, 0.0), 0.97),
-    (Style::new(0.7, 0.06), 0.97),
-    (Style::new(0.7, 0.0).dense(), 0.97),
-    (Style::new(0.5, 0.0).dense(), 0.99),
-    (Style::new(0.5, 0.06).dense(), 1.0),
-    (Style::new(0.3, 0.1).dense(), 1.0),
+/// The styles for a figure that has room to spare, each with the share of a whole page that it may fill in the
+/// plain style.
+const GENEROUS_STYLES: [(Style, f32); 2] =
+    [(Style::new(2.2, 0.0), 0.3), (Style::new(1.4, 0.0), 0.68)];
+/// Those for a figure that is too tall in the plain style, ending with the tightest.
+const TIGHT_STYLES: [Style; 6] = [
+    Style::new(0.7, 0.0),
+    Style::new(0.7, 0.06),
+    Style::new(0.7, 0.0).dense(),
+    Style::new(0.5, 0.0).dense(),
+    Style::new(0.5, 0.06).dense(),
+    Style::new(0.3, 0.1).dense(),
 ];
+/// None of them brings a figure of more pages than this onto one.
+const SQUEEZABLE_PAGES_MAX: f32 = 1.7;
 /// The styles for a figure that takes another page to keep its arrows off its marks.
 const ROOMY_STYLES: [Style; 3] = [
     Style::new(0.7, 0.0).dense(),
@@ -35,8 +37,7 @@ const ROOMY_STYLES: [Style; 3] = [
 /// For a figure that lacks words although it takes a second page. Joined bands need fewer of them.
 const SECOND_PAGE_STYLE: Style = Style::new(1.4, 0.0).dense();
 /// The styles for a figure that grows until all its clocks have room.
-const CLOCK_STYLES: [Style; 4] = [
-    Style::PLAIN,
+const CLOCK_STYLES: [Style; 3] = [
     Style::new(2.2, 0.0),
     Style::new(4.0, 0.0),
     Style::new(7.0, 0.0),
@@ -46,27 +47,23 @@ const PASSABLE_DEFECTS_MAX: usize = 2;
 /// A figure with fewer arrows for each curve looks bent.
 const ARROWS_PER_CURVE: usize = 20;
 /// If defects remain, a figure is tried in at most this many of them.
-const STYLES_TRIED_MAX: usize = 4;
-/// The share of half a page that is left for repairs.
-const REPAIR_SHARE: f32 = 0.06;
+const STYLES_TRIED_MAX: usize = 3;
 /// The size of the smallest text in a vertical figure, and the least in any figure.
 const TYPE_PT: f32 = 8.0;
 /// The same on a slide.
 const SLIDE_TYPE_PT: f32 = 12.0;
 const SLIDE_HEIGHT_MM: f32 = 190.5;
-/// The styles of rows without a page, if they then take at most [`SHORT_ROWS_PX`].
-const GENEROUS_STYLES: [Style; 4] = [
-    Style::new(4.5, 0.0),
-    Style::new(3.2, 0.0),
-    Style::new(2.2, 0.0),
-    Style::new(1.4, 0.0),
-];
+/// The spacings of rows without a page, if they then take at most [`SHORT_ROWS_PX`].
+const SHORT_ROWS_SPACINGS: [f32; 4] = [4.5, 3.2, 2.2, 1.4];
 /// Rows of this height need no scrolling on a laptop.
 const SHORT_ROWS_PX: f32 = 385.0;
 
 /// A view with the figure that it gives.
 pub(crate) struct Candidate {
     view: DiagramView,
+    /// With the caption, and that of its rows alone.
+    height: f32,
+    rows_height: f32,
     fits: bool,
     defects: usize,
     /// Whether a defect is worse than a word without room.
@@ -130,11 +127,18 @@ impl Fitter<'_> {
     /// How clear the rows are on a page. `None` if the run is too long for them. The screen waits for
     /// this after each edit, so it tries fewer styles than a figure.
     pub(crate) fn judge_rows(&self) -> Option<Candidate> {
-        let view = self.view_in_rows(false);
-        let plain_height = self.height(&view)?;
-        let room = self.room(&view, plain_height);
-        let on_page = self.best_on_page(&view, plain_height, room, Candidate::is_clean);
-        on_page.or_else(|| self.repaired(with_style(&view, SECOND_PAGE_STYLE), f32::MAX))
+        let plain = self.judge_plain_rows(false)?;
+        let second_page = with_style(&plain.view, SECOND_PAGE_STYLE);
+        // Only whether it is clean matters, so it needs no generous style.
+        if plain.is_clean() {
+            return Some(plain);
+        }
+        let best = self.best_on_page(plain, Candidate::is_clean);
+        Some(if best.fits {
+            best
+        } else {
+            self.judge(second_page)
+        })
     }
 
     /// The steps as rows. `None` if the run is too long for them, or its clocks have no room in them.
@@ -172,6 +176,9 @@ impl Fitter<'_> {
         let figure = self.figure(&view);
         let defects = figure.defects();
         Candidate {
+            height: figure.scene.height,
+            rows_height: figure.scene.plot.map_or(0.0, |plot| plot.bottom())
+                - figure.scene.names.first().map_or(0.0, |name| name.rect.y),
             fits: figure.fits_page(),
             defects: defects.total(),
             misleads: defects.misleading() > 0,
@@ -235,8 +242,9 @@ impl Fitter<'_> {
     }
 
     fn vertical(&self, omits_sentences: bool) -> Option<Candidate> {
-        let base = self.view_in_rows(omits_sentences);
-        let best = self.finish(base.clone())?;
+        let plain = self.judge_plain_rows(omits_sentences)?;
+        let base = plain.view.clone();
+        let best = self.finish(plain);
         let is_whole_page = self.height_max_mm() >= FigureRequest::PAGE_HEIGHT_MM;
         if !is_whole_page || self.height_max_mm().is_infinite() || best.is_clean() {
             return Some(best);
@@ -245,7 +253,7 @@ impl Fitter<'_> {
         // More pages are better than a full one that misleads, or lacks a word.
         let roomy = ROOMY_STYLES
             .into_iter()
-            .filter_map(|style| self.repaired(with_style(&base, style), f32::MAX))
+            .map(|style| self.judge(with_style(&base, style)))
             .min_by_key(rank);
         let is_clearer = |roomy: &Candidate| match best.misleads {
             true => !roomy.misleads || (roomy.defects, roomy.curves) < (best.defects, best.curves),
@@ -255,109 +263,88 @@ impl Fitter<'_> {
     }
 
     /// `None` if the view has too many marks.
-    fn with_layout<T>(
-        &self,
-        view: &DiagramView,
-        work: impl FnOnce(&VerticalLayout) -> T,
-    ) -> Option<T> {
-        let paper = view.paper()?;
-        let drawing = view.drawing(self.source, ROWS_MARKS_MAX);
-        let has_caption = self.caption.is_some();
-        (!drawing.is_dense).then(|| work(&VerticalLayout::new(drawing, view, paper, has_caption)))
+    fn judge_plain_rows(&self, omits_sentences: bool) -> Option<Candidate> {
+        let view = self.view_in_rows(omits_sentences);
+        let is_dense = view.drawing(self.source, ROWS_MARKS_MAX).is_dense;
+        (!is_dense).then(|| self.judge(view))
     }
 
-    /// The height of the rows, without repairs.
-    fn height(&self, view: &DiagramView) -> Option<f32> {
-        self.with_layout(view, |layout| layout.height())
-    }
-
-    /// The height that the caption and the legend leave for the rows, which now take `height`.
-    fn room(&self, view: &DiagramView, height: f32) -> f32 {
+    /// The figure in the most generous style that has room. Unless that `suffices`, a tighter one may be
+    /// better. If none has room, it is the plain one.
+    fn best_on_page(&self, plain: Candidate, suffices: fn(&Candidate) -> bool) -> Candidate {
+        let view = plain.view.clone();
         let page = self.height_max_mm() * view.width / self.preset().width_mm();
-        page - (self.figure(view).scene.height - height)
-    }
-
-    /// Takes the most generous style that has room, and repairs the figure. Unless that `suffices`, a
-    /// tighter one may leave more room for the repair. `None` if no style has room.
-    fn best_on_page(
-        &self,
-        view: &DiagramView,
-        plain_height: f32,
-        room: f32,
-        suffices: fn(&Candidate) -> bool,
-    ) -> Option<Candidate> {
-        let share_of_page = self.height_max_mm() / FigureRequest::PAGE_HEIGHT_MM;
-        let mut best: Option<Candidate> = None;
-        let styles = STYLES.into_iter().filter(|&(style, fill_max)| {
+        let pages = plain.height / page;
+        let mut styles = Vec::new();
+        if plain.fits {
             // Half a page gets the spacing of a whole one, as far as it has room.
-            let share = (fill_max / share_of_page).min(fill_max.max(1.0 - REPAIR_SHARE));
-            let fits = |height: f32| height <= share * room;
-            // More spacing cannot make a figure shorter, so that needs no layout.
-            let may_fit = style.spacing < Style::PLAIN.spacing || fits(plain_height);
-            may_fit && self.height(&with_style(view, style)).is_some_and(fits)
-        });
-        for (style, _) in styles.take(STYLES_TRIED_MAX) {
-            let next = self.repaired(with_style(view, style), room);
-            best = best.into_iter().chain(next).min_by_key(rank);
-            if best.as_ref().is_some_and(suffices) {
+            let fill = pages * self.height_max_mm() / FigureRequest::PAGE_HEIGHT_MM;
+            let generous = GENEROUS_STYLES
+                .into_iter()
+                .filter(|&(_, fill_max)| fill <= fill_max);
+            styles.extend(generous.map(|(style, _)| style));
+            styles.extend([Style::PLAIN, TIGHT_STYLES[0], TIGHT_STYLES[2]]);
+        } else if pages <= SQUEEZABLE_PAGES_MAX {
+            // Each style saves about the same share.
+            let skipped = (pages - 1.0) / (SQUEEZABLE_PAGES_MAX - 1.0) * TIGHT_STYLES.len() as f32;
+            styles.extend(&TIGHT_STYLES[(skipped as usize).min(TIGHT_STYLES.len() - 1)..]);
+        }
+
+        let mut plain = Some(plain);
+        let mut best: Option<Candidate> = None;
+        let mut fitting_count = 0;
+        for style in styles {
+            let next = plain.take_if(|_| style == Style::PLAIN);
+            let next = next.unwrap_or_else(|| self.judge(with_style(&view, style)));
+            fitting_count += usize::from(next.fits);
+            best = best
+                .into_iter()
+                .chain(next.fits.then_some(next))
+                .min_by_key(rank);
+            if best.as_ref().is_some_and(suffices) || fitting_count == STYLES_TRIED_MAX {
                 break;
             }
         }
-        best
+        best.or(plain)
+            .expect("a plain figure that fits is among the styles")
     }
 
     /// A figure rather grows than drops a clock.
-    fn finish(&self, view: DiagramView) -> Option<Candidate> {
-        let plain_height = self.height(&view)?;
+    fn finish(&self, plain: Candidate) -> Candidate {
+        let view = plain.view.clone();
         if self.height_max_mm().is_infinite() {
-            return self.finish_without_page(view, plain_height);
+            return self.with_all_clocks(self.spread_short_rows(plain));
         }
-        let room = self.room(&view, plain_height);
-        let best = self.best_on_page(&view, plain_height, room, Candidate::is_tidy);
-        let best = self.with_all_clocks(&view, best)?;
+        let best = self.with_all_clocks(self.best_on_page(plain, Candidate::is_tidy));
         if best.fits || best.defects == 0 {
-            return Some(best);
+            return best;
         }
-
-        let joined = self.repaired(with_style(&view, SECOND_PAGE_STYLE), 2.0 * room);
-        std::iter::once(best).chain(joined).min_by_key(rank)
+        std::cmp::min_by_key(best, self.judge(with_style(&view, SECOND_PAGE_STYLE)), rank)
     }
 
     /// The best so far if it has all its clocks, and otherwise a figure of any height.
-    fn with_all_clocks(
-        &self,
-        view: &DiagramView,
-        mut best: Option<Candidate>,
-    ) -> Option<Candidate> {
+    fn with_all_clocks(&self, mut best: Candidate) -> Candidate {
         for style in CLOCK_STYLES {
-            if best.as_ref().is_some_and(|best| !best.lacks_clocks()) {
+            if !best.lacks_clocks() {
                 break;
             }
-            let next = self.repaired(with_style(view, style), f32::MAX);
+            let next = self.judge(with_style(&best.view, style));
             // Until one has all its clocks, fewer missing ones count for more than the page.
-            let order = |candidate: &Candidate| (candidate.missing_clocks, rank(candidate));
-            best = best.into_iter().chain(next).min_by_key(order);
+            best = std::cmp::min_by_key(best, next, |it| (it.missing_clocks, rank(it)));
         }
         best
     }
 
-    /// The repair may take any room, so one style is enough.
-    fn finish_without_page(&self, view: DiagramView, plain_height: f32) -> Option<Candidate> {
-        let is_short = |&style: &Style| {
-            let fits = |height: f32| height <= SHORT_ROWS_PX;
-            fits(plain_height) && self.height(&with_style(&view, style)).is_some_and(fits)
-        };
-        let style = GENEROUS_STYLES.into_iter().find(is_short);
-        let generous = style.and_then(|style| self.repaired(with_style(&view, style), f32::MAX));
-        self.with_all_clocks(&view, generous)
-    }
-
-    fn repaired(&self, mut view: DiagramView, height_max: f32) -> Option<Candidate> {
-        let pushes = self.with_layout(&view, |layout| layout.repair(height_max))?;
-        if let Mode::Paper(paper) = &mut view.mode {
-            paper.pushes = pushes;
-        }
-        Some(self.judge(view))
+    /// Rows on screen spread over the height that needs no scrolling.
+    fn spread_short_rows(&self, plain: Candidate) -> Candidate {
+        // Labels take much of the height, and do not spread.
+        let may_fit = |spacing: &f32| plain.rows_height * spacing.sqrt() <= 1.1 * SHORT_ROWS_PX;
+        let spacings = SHORT_ROWS_SPACINGS.into_iter().filter(may_fit);
+        let mut spread =
+            spacings.map(|spacing| self.judge(with_style(&plain.view, Style::new(spacing, 0.0))));
+        let spread =
+            spread.find(|it| it.rows_height <= SHORT_ROWS_PX && it.defects <= plain.defects);
+        spread.unwrap_or(plain)
     }
 }
 

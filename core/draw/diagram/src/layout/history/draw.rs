@@ -6,7 +6,7 @@ use super::{
 };
 use crate::layout::legend::LegendSymbol;
 use crate::layout::painter::{
-    FORBIDDEN, Font, NameColumn, Painter, RIGHT_MARGIN, RULER_HEIGHT, Size, TICK_GAP,
+    FORBIDDEN, Font, LabelPlacer, NameColumn, Painter, RIGHT_MARGIN, RULER_HEIGHT, Size, TICK_GAP,
 };
 use crate::scene::geometry::centre;
 use crate::scene::marks::cross;
@@ -18,6 +18,8 @@ use lightcone_trace::hints::{BandKey, Hue};
 const STRETCH_MAX: Point = (6.0, 2.0);
 /// Opacity of operations that the search did not reach.
 const UNREACHED_ALPHA: f32 = 0.4;
+/// The room between two labels.
+const LABEL_GAP_PX: f32 = 5.0;
 const CORNER_RADIUS: f32 = 4.0;
 /// The letter, the meaning and the colour of each kind of bar.
 const BAR_KEYS: [(&str, &str, Hue); 4] = [
@@ -134,7 +136,8 @@ impl<'a> Window<'a> {
         for bar in &bars {
             self.draw_bar(&mut painter, bar);
         }
-        self.draw_orders(&mut painter);
+        let mut placer = LabelPlacer::new(bounds);
+        self.draw_orders(&mut painter, &mut placer);
         self.draw_violation(&mut painter);
 
         // The label of a bar that an edge cuts takes what room the others leave.
@@ -143,7 +146,7 @@ impl<'a> Window<'a> {
         };
         for cut in [false, true] {
             for bar in bars.iter().filter(|bar| is_cut(bar) == cut) {
-                self.label_bar(&mut painter, bar);
+                self.label_bar(&mut painter, &mut placer, bar);
             }
         }
 
@@ -244,7 +247,7 @@ impl<'a> Window<'a> {
         painter.scene.ballots.push((self.area(bar), id));
     }
 
-    fn label_bar(&self, painter: &mut Painter, bar: &OperationBar) {
+    fn label_bar(&self, painter: &mut Painter, placer: &mut LabelPlacer, bar: &OperationBar) {
         let style = match bar.role {
             ViolationRole::Uninvolved if bar.reached => Font::SMALL,
             ViolationRole::Uninvolved => Font::MUTED,
@@ -261,13 +264,16 @@ impl<'a> Window<'a> {
         let below = rect.bottom() + 1.0;
         let places = [(left, above, 0.0), (right, above, 0.1), (left, below, 9.0)];
         let places = places.map(|(x, y, cost)| (Rect { x, y, w, h }, cost));
-        if rect.overlaps(&self.plot) {
-            painter.write_cheapest(places, FORBIDDEN, &text, style.with_halo());
+        if rect.overlaps(&self.plot)
+            && let Some((place, _)) = placer.cheapest(&mut places.into_iter(), FORBIDDEN)
+        {
+            placer.reserve(place.padded(LABEL_GAP_PX, 0.0));
+            painter.write(place, text, style.with_halo());
         }
     }
 
     /// Numbers the linearization points, and joins them in order.
-    fn draw_orders(&self, painter: &mut Painter) {
+    fn draw_orders(&self, painter: &mut Painter, placer: &mut LabelPlacer) {
         let place = |(x, y): Point| (self.x(x), self.y(y));
         for order in &self.geometry.linearization_points {
             for [from, to] in order
@@ -276,7 +282,7 @@ impl<'a> Window<'a> {
             {
                 if from.0.max(to.0) > self.plot.x && from.0.min(to.0) < self.plot.right() {
                     painter.line([from, to], 1.3, None, ColourRole::Text, 0.55);
-                    painter.placer.add_line(from, to, 1.0, 0);
+                    placer.add_line(from, to);
                 }
             }
             for &LinearizationPoint { at, number } in order {

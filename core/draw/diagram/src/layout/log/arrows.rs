@@ -2,10 +2,8 @@
 
 use super::{LogGeometry, LogRow};
 use crate::layout::legend::{DiagramNote, LegendSymbol};
-use crate::layout::painter::footprint::{Footprint, FootprintIndex};
-use crate::layout::painter::routing::bends_around;
-use crate::layout::painter::{ArrowEnd, ArrowLine, CONCURRENT_ALPHA, Font, MARK_RADIUS};
-use crate::scene::geometry::Orientation;
+use crate::layout::painter::{ArrowEnd, ArrowLine, CONCURRENT_ALPHA, Font, MARK_RADIUS, Sketch};
+use crate::layout::placement::Node;
 use crate::scene::theme::ColourRole;
 use crate::scene::{ArrowHitbox, Point, Scene};
 use lightcone_execution::{ClockKind, Execution};
@@ -234,29 +232,20 @@ impl LogRow<'_> {
             let ArrowHitbox { from, to, .. } = line.hitbox;
             from.1.max(to.1) >= self.clip.y && from.1.min(to.1) <= self.clip.bottom()
         });
-        if self.viewport.step_px >= ROUTED_STEP_MIN_PX {
-            self.keep_off_events(steps, &mut lines);
-        }
         lines
     }
 
     /// Events stand on a grid, so a straight arrow often hits one, and would seem to leave from it.
-    fn keep_off_events(&self, steps: &RangeInclusive<u32>, lines: &mut [ArrowLine]) {
+    pub(super) fn keep_off_events(&self, steps: &RangeInclusive<u32>, sketch: &mut Sketch) {
+        sketch.chart.may_curve = self.viewport.step_px >= ROUTED_STEP_MIN_PX;
         // A figure's row has no lanes for the events of other rows.
         let margin = if self.is_figure { 0 } else { NEARBY_STEPS };
         let last = (steps.end() + margin).min(self.log.steps());
         let nearby = steps.start().saturating_sub(margin)..=last;
-        let mut dots = FootprintIndex::new(Orientation::Right);
         for &event in self.log.events_in(&nearby) {
             if self.log.gap_hiding(event).is_none() {
-                let at = self.event_position(event);
-                dots.insert(Footprint::disc(at, MARK_RADIUS), Some(at));
-            }
-        }
-        for line in lines {
-            let ArrowHitbox { from, to, .. } = line.hitbox;
-            if from.1 != to.1 {
-                line.bends = bends_around(&dots, from, to);
+                let (x, y) = self.event_position(event);
+                sketch.add_node(Node::disc(y, MARK_RADIUS), x, Some(event));
             }
         }
     }
@@ -316,7 +305,6 @@ impl LogRow<'_> {
             None => (arrow.ink, 1.0),
         };
         ArrowLine {
-            kind: "",
             hitbox: ArrowHitbox {
                 message,
                 copy: 1,
@@ -342,8 +330,15 @@ impl LogRow<'_> {
             alpha,
             dash: (!arrow.is_certain).then_some(UNCERTAIN_DASH),
             is_heavy: is_backwards,
-            bare_label: None,
-            wordings: arrow.label.iter().map(ToString::to_string).collect(),
+            label: arrow
+                .label
+                .as_ref()
+                .map(ToString::to_string)
+                .unwrap_or_default(),
+            // An end that is not logged is no event.
+            start: arrow.events[0].unwrap_or(u32::MAX - message),
+            arrival: end,
+            is_reaction: arrow.is_reply,
         }
     }
 }

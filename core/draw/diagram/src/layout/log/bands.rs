@@ -1,13 +1,15 @@
 //! The bands of a log: roles, terms or whatever word the user chose.
 
 use super::LogRow;
-use crate::layout::painter::BandSpan;
+use crate::layout::painter::{BandSpan, Font};
 use lightcone_execution::{Band, BandTone};
 use lightcone_trace::hints::{BandHint, Hue};
 use std::sync::Arc;
 
 /// How far a band starts before the mark of its first event.
 const LEAD_PX: f32 = 9.0;
+/// The room that a band's first mark takes from its word.
+const WORD_ROOM_PX: f32 = 28.0;
 
 impl LogRow<'_> {
     /// The visible parts of the bands.
@@ -35,14 +37,18 @@ impl LogRow<'_> {
                     .map_or(self.x(self.log.length() + 0.5), start);
                 let from = start(band).max(left - lead_px);
                 let to = to.min(right + lead_px);
-                let mut wordings = band.wordings.clone();
-                wordings.pop_if(|last| {
-                    last.len() == 1
-                        && last.starts_with(char::is_alphabetic)
-                        && band.wordings.len() > 1
-                });
+                // A single letter would say nothing. The longest of the others that fits is written.
+                let is_letter =
+                    |word: &&String| word.len() == 1 && word.starts_with(char::is_alphabetic);
+                let words = band.wordings.iter().filter(|word| !is_letter(word));
+                let fits =
+                    |word: &&String| Font::PLAIN.bold().width(word) + WORD_ROOM_PX <= to - from;
+                let word = words
+                    .clone()
+                    .find(fits)
+                    .or(words.last())
+                    .or(band.wordings.last());
                 let hint = BandHint {
-                    wordings,
                     hue: hue(band.tone),
                     ..BandHint::default()
                 };
@@ -51,6 +57,8 @@ impl LogRow<'_> {
                     from,
                     to,
                     hint: Arc::new(hint),
+                    word: word.cloned().unwrap_or_default(),
+                    records: [None; 2],
                     is_darker: false,
                 });
             }

@@ -6,7 +6,9 @@
 
 use super::{LogGeometry, LogRow};
 use crate::layout::painter::clock::Clock;
-use crate::layout::painter::{Font, Painter};
+use crate::layout::painter::{Font, Painter, Sketch};
+use crate::layout::placement::Part;
+use crate::layout::placement::footprint::Footprint;
 use crate::scene::Rect;
 use lightcone_execution::Execution;
 use lightcone_trace::RecordKind;
@@ -181,7 +183,7 @@ impl LogGeometry {
 
 impl LogRow<'_> {
     /// Draws an event's label, and returns whether its text had room.
-    pub(super) fn draw_label(&self, painter: &mut Painter, n: u32) -> bool {
+    pub(super) fn draw_label(&self, painter: &mut Painter, sketch: &mut Sketch, n: u32) -> bool {
         let (width, reach) = if self.is_figure {
             (self.plot.w - LABEL_GAP_PX, f32::MAX)
         } else {
@@ -204,7 +206,8 @@ impl LogRow<'_> {
         };
         if let Some(clock) = &label.clock {
             let rect = line_rect(0, clock.width());
-            painter.placer.reserve(rect);
+            sketch.add_fixture(Part::Body, Footprint::of_rect(rect));
+            painter.clear_behind(rect);
             painter.write_clock(rect, clock, alpha);
         } else {
             painter.scene.clockless += u32::from(self.log.clock(self.execution, n).is_some());
@@ -216,7 +219,7 @@ impl LogRow<'_> {
                 first + if is_below { i } else { count - 1 - i },
                 style.width(&text),
             );
-            painter.placer.reserve(rect);
+            sketch.add_fixture(Part::Body, Footprint::of_rect(rect));
             painter.write(
                 rect,
                 text,

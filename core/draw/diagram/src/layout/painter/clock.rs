@@ -1,13 +1,17 @@
 //! The label with an event's name and clock, and the room that it takes.
 
+use crate::layout::placement::Form;
 use crate::scene::text::text_width;
 pub(crate) use crate::select::drawing::Clock;
 use crate::select::drawing::Drawing;
+use std::borrow::Cow;
 
 /// The usual font size of clocks.
 pub(crate) const CLOCK_FONT: f32 = 12.0;
 /// The distance between an event's name and its clock.
 const NAME_GAP: f32 = 4.0;
+/// The price of writing a name without its clock, which is more than that of lying on an arrow.
+const NAME_ALONE: f32 = 4_000.0;
 
 /// Font sizes of clocks that are the lab's subject, in a small and in a large diagram.
 const LARGE_SIZES: [f32; 2] = [14.0, 18.0];
@@ -36,6 +40,27 @@ pub(crate) fn size_clocks(drawing: &mut Drawing, is_large: bool) {
 }
 
 impl Clock {
+    /// The whole clock, and then only its name if the user has given that.
+    pub(crate) fn forms(&self) -> Vec<Form> {
+        let has_short_form = self.is_named_by_user && !self.runs.is_empty();
+        let form = |position: usize| Form {
+            price: NAME_ALONE * position as f32,
+            size: (self.in_form(position).width(), self.size),
+            ..Form::default()
+        };
+        (0..=usize::from(has_short_form)).map(form).collect()
+    }
+
+    pub(crate) fn in_form(&self, position: usize) -> Cow<'_, Clock> {
+        match position {
+            0 => Cow::Borrowed(self),
+            _ => Cow::Owned(Clock {
+                runs: Vec::new(),
+                ..self.clone()
+            }),
+        }
+    }
+
     pub(crate) fn name_size(&self) -> f32 {
         if self.is_named_by_user {
             self.size

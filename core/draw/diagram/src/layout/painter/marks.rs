@@ -11,10 +11,6 @@ use lightcone_trace::RecordKind;
 const CHIP_PX: f32 = 21.0;
 /// The largest height of a pile of marks, as a share of the distance between lanes.
 const PILE_SHARE_MAX: f32 = 0.6;
-/// The number of places that a clock tries on each side of its mark.
-const SIDE_PLACES: u32 = 6;
-/// The least cost of such a place, in which a clock takes the room of the next one.
-const SIDE_COST: f32 = 6.0;
 /// The number of later marks among which a chip looks for the next plain one.
 const LOOKAHEAD_MARKS: usize = 64;
 
@@ -135,17 +131,6 @@ impl Painter {
         }
     }
 
-    /// Keeps labels off the marks, once they have their final places.
-    pub(crate) fn reserve_marks(&mut self, spots: &[MarkSpot]) {
-        for spot in spots {
-            self.placer.reserve(self.spot_rect(spot));
-            if let Some(pin) = spot.pin {
-                self.placer
-                    .reserve(Rect::around(pin, MARK_SPACING, MARK_SPACING));
-            }
-        }
-    }
-
     /// A chip without room before the next mark loses its text, and becomes an ordinary mark.
     fn arrange_chips(&self, spots: &mut [MarkSpot], lane: &[usize]) {
         // The right edges of the marks so far, and of the last two clocks. Two clocks in a row may
@@ -203,7 +188,7 @@ impl Painter {
             .find(|next| next.chip.is_none() && next.x > x);
         let mark_limit = next.map_or(f32::MAX, |next| next.x - clearance);
 
-        let end = self.placer.bounds.right();
+        let end = self.bounds.right();
         let picture_limit = if x < end { end + 4.0 } else { f32::MAX };
         mark_limit.min(picture_limit)
     }
@@ -266,7 +251,6 @@ impl Painter {
         self.draw_mark(spot);
         self.draw_rings(spot, emphasis);
         self.owner = None;
-        self.placer.reserve(self.spot_rect(spot));
         self.add_hitbox(id, spot.at, false);
     }
 
@@ -344,7 +328,6 @@ impl Painter {
                     1.0,
                 );
             }
-            self.placer.add_area(rect.padded(1.0, 1.0), 3.5);
         }
     }
 
@@ -370,78 +353,12 @@ impl Painter {
         );
     }
 
-    /// Writes a clock where its own mark is the nearest, and returns whether there was such a
-    /// place.
-    ///
-    /// `neighbours` are the marks nearby. `next_x` is where the next clock of the lane needs the
-    /// room.
-    pub(crate) fn draw_clock(
-        &mut self,
-        spot: &MarkSpot,
-        clock: &Clock,
-        neighbours: &[Point],
-        next_x: f32,
-    ) -> bool {
-        let Size { w, h } = self.upright(clock.width(), clock.size);
-        let rect_at = |x: f32, y: f32| Rect { x, y, w, h };
-        let mark = self.spot_rect(spot);
-        let (x, y) = spot.at;
-        let bounds = self.placer.bounds;
-
-        // The best places are just above and below the mark, and clear of the lane's band.
-        let off_lane = (y - self.lane_ys[spot.lane]).abs();
-        let offset = (mark.h / 2.0 + 1.5).max(self.band_half() + 1.0 - off_lane);
-        let centred = (x - w / 2.0).min(bounds.right() - w - 0.1).max(bounds.x);
-        let xs = [
-            (centred, 0.0),
-            (x - w * 0.75, 0.1),
-            (x - w * 0.25, 0.1),
-            (x - w - 2.0, 0.2),
-            (x + 2.0, 0.2),
-            // Past the clock of a mark just before it.
-            (x + 10.0, 0.4),
-        ];
-        let xs = xs
-            .into_iter()
-            .filter(|&(left, _)| left <= centred || left + w + 5.0 <= next_x);
-        let rows = [(y - offset - h, 0.0), (y + offset, 0.05)];
-        let around = xs.flat_map(|(x, x_penalty)| {
-            rows.map(|(y, y_penalty)| (rect_at(x, y), x_penalty + y_penalty))
-        });
-
-        // A mark inside a pile has room only at its sides, where an arrowhead or a chip may be in
-        // the way.
-        let gaps = (0..SIDE_PLACES).map(|i| 2.0 + 5.0 * i as f32);
-        let sides = gaps.flat_map(|gap| {
-            let lefts = [mark.x + mark.w + gap, mark.x - w - gap];
-            lefts.map(|x| (rect_at(x, y - h / 2.0), SIDE_COST + gap * 0.3))
-        });
-
-        // On a crowded lane, the outer rows are still free.
-        let outer_rows = [y - offset - 2.0 * h - 1.0, y + offset + h + 1.0];
-        let outer = outer_rows.map(|y| (rect_at(centred, y), 8.0));
-
-        let is_nearest_to_own_mark = |rect: &Rect| {
-            let distance = |at: &Point| (at.0 - rect.x - w / 2.0).hypot(at.1 - rect.y - h / 2.0);
-            neighbours
-                .iter()
-                .all(|other| *other == spot.at || distance(other) > distance(&spot.at))
-        };
-        let places = around
-            .chain(sides)
-            .chain(outer)
-            .filter(|(rect, _)| is_nearest_to_own_mark(rect));
-        let Some(rect) = self.placer.place_anyhow(&Vec::from_iter(places), SIDE_COST) else {
-            return false;
-        };
-        self.write_clock(rect, clock, spot.alpha);
-        true
+    /// Hides the lines that would strike through a clock.
+    pub(crate) fn clear_behind(&mut self, rect: Rect) {
+        self.add(Shape::Fill(rect), ColourRole::Paper, 0.85);
     }
 
     pub(crate) fn write_clock(&mut self, rect: Rect, clock: &Clock, alpha: f32) {
-        if self.placer.crossings(&rect, None) > 0.0 {
-            self.add(Shape::Fill(rect), ColourRole::Paper, 0.85);
-        }
         let muted = Font {
             alpha,
             ..Font::MUTED

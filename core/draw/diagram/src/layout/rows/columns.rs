@@ -8,7 +8,7 @@ use crate::layout::screen_rows::LaneHeading;
 use crate::layout::view::DiagramView;
 use crate::scene::Point;
 use crate::select::drawing::{Drawing, Side};
-use crate::select::lanes::Lane;
+use crate::select::lanes::Lanes;
 
 /// The lanes' share of the width beside sentences: for up to four lanes, five, and more.
 const LANE_SHARES: [f32; 3] = [0.55, 0.59, 0.62];
@@ -115,7 +115,7 @@ impl Columns {
             top: 0.0,
         };
         columns.space_lanes(drawing);
-        columns.add_headings(&drawing.lanes.all);
+        columns.add_headings(&drawing.lanes);
         columns
     }
 
@@ -165,16 +165,13 @@ impl Columns {
         }
     }
 
-    fn add_headings(&mut self, lanes: &[Lane]) {
+    fn add_headings(&mut self, lanes: &Lanes) {
         let mut names = Vec::new();
         // Each with whether it is a role.
         let mut subtitles = Vec::new();
-        for (position, lane) in lanes.iter().enumerate() {
+        for (position, lane) in lanes.all.iter().enumerate() {
             let x = self.xs[position];
-            let later_tracks = lanes[position + 1..]
-                .iter()
-                .take_while(|lane| lane.is_continuation);
-            let last = position + later_tracks.count();
+            let last = lanes.tracks_from(position).end - 1;
             let track_label = lane.track.as_ref().map_or("", |track| &track.label);
             if !track_label.is_empty() {
                 subtitles.push(((None, x, track_label), false));
@@ -269,10 +266,12 @@ fn rows_needed(texts: &[Title<'_>], font: Font) -> usize {
 fn margin(drawing: &Drawing, lane: usize, margin_max: f32) -> f32 {
     let outer = &drawing.lanes.all[lane];
     let mut wanted = MARGIN_MIN;
-    for start in drawing.bands(lane) {
-        if let Some(tag) = start.band.as_ref().and_then(|band| band.wordings.first()) {
-            wanted = wanted.max(room_for_tag(&drawing.words.apply(tag)));
-        }
+    for state in drawing
+        .states(lane)
+        .iter()
+        .filter(|state| !state.word.is_empty())
+    {
+        wanted = wanted.max(room_for_tag(&state.word));
     }
     for mark in drawing.marks.iter().filter(|mark| mark.lane == lane) {
         let clock = mark.clock.as_ref().map_or(0.0, |clock| clock.width());

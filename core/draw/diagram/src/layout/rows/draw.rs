@@ -1,44 +1,39 @@
 //! Turns a placement and its labels into shapes.
 
 use super::columns::NUMBER_RADIUS;
-use super::graph::{Band, CHIP_HEIGHT, DOT_RADIUS, NodeKind};
-use super::labels::{BAND_WIDTH, Label, Labels, Subject, TAG_LINE_PX};
-use super::placement::Placement;
+use super::graph::{Band, CHIP_HEIGHT, Cut, DOT_RADIUS, NodeKind};
+use super::labels::BAND_WIDTH;
+use super::placement::Heights;
 use super::steps::Paragraph;
 use super::{Body, StepLettering, VerticalLayout};
 use crate::layout::painter::BAR_DOT_RADIUS;
-use crate::layout::painter::{ArrowLine, Font, MarkSpot, Painter};
+use crate::layout::painter::{Font, MarkSpot, Painter};
+use crate::layout::placement::Subject;
 use crate::layout::screen_rows::{LaneHeading, StepRow};
 use crate::layout::styling::DrawnSymbols;
-use crate::layout::wording::state_of;
 use crate::scene::geometry::Orientation;
 use crate::scene::marks::rounded_rect;
 use crate::scene::theme::ColourRole;
-use crate::scene::{LabelHitbox, NameHitbox, Point, Rect, Shape, ShapeOwner};
+use crate::scene::{NameHitbox, Point, Rect, Shape, ShapeOwner};
 use crate::select::drawing::{MarkBar, Violation};
+use lightcone_base::sort::set_of;
 use lightcone_trace::RecordId;
 use lightcone_trace::hints::{BandShape, Hue, Stroke};
 use std::collections::BTreeMap;
-use std::collections::BTreeSet;
 
 /// At this distance between lanes, the painter draws marks at their full size.
 const FULL_SIZE_SPACING: f32 = 100.0;
 /// From the middle of a line of text to its baseline, as a share of the font's size.
 const BASELINE: f32 = 0.3;
 
-pub(super) fn draw(
-    layout: &VerticalLayout,
-    placement: &Placement,
-    labels: &Labels,
-    lettering: StepLettering,
-) -> Body {
+pub(super) fn draw(layout: &VerticalLayout, heights: &Heights, lettering: StepLettering) -> Body {
     let columns = &layout.columns;
-    let size = (layout.view.width, placement.bottom() + 3.0);
+    let size = (layout.view.width, heights.bottom() + 3.0);
     let plot = Rect {
         x: 0.0,
         y: columns.top,
         w: columns.lanes_right,
-        h: placement.bottom() - columns.top,
+        h: heights.bottom() - columns.top,
     };
     let clip = Rect { w: size.0, ..plot };
     // The painter would transpose a vertical scene, so it gets the final coordinates as if time ran
@@ -46,8 +41,7 @@ pub(super) fn draw(
     let painter = Painter::new(size, plot, clip, columns.xs.clone(), FULL_SIZE_SPACING);
     let mut artist = Artist {
         layout,
-        placement,
-        labels,
+        heights,
         painter,
     };
     artist.draw_headings();
@@ -64,16 +58,25 @@ pub(super) fn draw(
             artist.locate_step(step.event, step.number_at);
         }
     }
+    let Heights {
+        chart, placement, ..
+    } = heights;
+    let scene = &mut artist.painter.scene;
+    scene.named = placement.count(chart, |subject| {
+        matches!(
+            subject,
+            Subject::Message | Subject::State(_) | Subject::Note
+        )
+    });
+    scene.clockless = placement.missing_clocks(chart);
     artist.describe(lettering == StepLettering::Drawn);
 
     let mut scene = artist.painter.finish();
     scene.orientation = Orientation::Down;
     scene.millimetres = layout.view.millimetres;
-    scene.named = labels.needed;
-    scene.clockless = labels.missing_clocks;
     Body {
         scene,
-        row_edges: placement.row_edges.clone(),
+        row_edges: heights.row_edges.clone(),
         steps,
         lanes: layout.lane_headings(),
     }
@@ -104,11 +107,6 @@ impl VerticalLayout<'_> {
         }
         headings
     }
-
-    pub(super) fn tells_violation(&self, row: usize, violation: RecordId) -> bool {
-        let event = self.drawing.selection.excerpt.events.get(row);
-        event.is_some_and(|event| self.drawing.tells_violation(event, violation))
-    }
 }
 
 fn band_fill(band: &Band) -> ColourRole {
@@ -121,8 +119,7 @@ fn band_fill(band: &Band) -> ColourRole {
 
 struct Artist<'a> {
     layout: &'a VerticalLayout<'a>,
-    placement: &'a Placement,
-    labels: &'a Labels,
+    heights: &'a Heights,
     painter: Painter,
 }
 
@@ -149,7 +146,7 @@ impl<'a> Artist<'a> {
                 });
             }
         }
-        for y in [columns.top - 0.5, self.placement.bottom() + 0.5] {
+        for y in [columns.top - 0.5, self.heights.bottom() + 0.5] {
             let rule = Shape::Line {
                 from: (0.0, y),
                 to: (self.layout.view.width, y),
@@ -170,41 +167,72 @@ impl<'a> Artist<'a> {
     fn draw_background(&mut self) {
         let VerticalLayout { columns, graph, .. } = self.layout;
         self.draw_partitions();
-        let edges = &self.placement.row_edges;
+        let edges = &self.heights.row_edges;
         for &y in &edges[1..edges.len() - 1] {
             let ends = [(0.0, y), (self.layout.view.width, y)];
             self.painter.line(ends, 0.7, None, ColourRole::Lane, 0.3);
         }
         for &x in &columns.xs {
-            let ends = [(x, columns.top), (x, self.placement.bottom())];
+            let ends = [(x, columns.top), (x, self.heights.bottom())];
             self.painter.line(ends, 1.3, None, ColourRole::Lane, 0.55);
         }
         // An idle band goes unless its state is named somewhere.
-        let mut named = BTreeSet::new();
-        for label in &self.labels.placed {
-            if let Subject::Tag(band) = label.subject {
-                named.insert(state_of(&graph.bands[band].hint));
-            }
-        }
+        let tags = self.heights.placement.placed(&self.heights.chart);
+        let named = set_of(tags.filter_map(|(label, _)| match label.subject {
+            Subject::State(band) => Some(&graph.bands[band].tag),
+            _ => None,
+        }));
         for band in &graph.bands {
             let is_plain = band.hint.hue == Hue::Grey && band.hint.shape == BandShape::Plain;
-            if !is_plain || band.needs_tag() || named.contains(&state_of(&band.hint)) {
+            if !is_plain || named.contains(&band.tag) {
                 self.draw_band(band);
             }
         }
         self.draw_folds();
-        for &[start, bend, number] in &self.labels.leaders {
+        self.draw_leaders();
+        for cut in &graph.cuts {
+            self.draw_cut(cut);
+        }
+        self.draw_causal_path();
+    }
+
+    /// Joins the event that completes each violation to the number of the step that tells it.
+    fn draw_leaders(&mut self) {
+        let VerticalLayout {
+            graph,
+            columns,
+            leaders,
+            ..
+        } = self.layout;
+        for &(row, node) in leaders {
+            let (x, y) = self.heights.point_of(node);
+            let number = (
+                columns.lanes_right + 2.0,
+                self.heights.row_edges[row] + columns.text.first_line,
+            );
+            let start = (x + graph.nodes[node].half().1 + 1.0, y);
+            let bend = ((columns.lanes_right - 2.0 * NUMBER_RADIUS).max(start.0), y);
             for ends in [[start, bend], [bend, number]] {
                 self.painter
                     .line(ends, 1.0, Some((1.2, 2.4)), ColourRole::Bad, 1.0);
             }
         }
-        for (position, cut) in graph.cuts.iter().enumerate() {
-            for ends in self.layout.cut_lines(self.placement, position) {
+    }
+
+    /// Its line is broken at the lanes that have not reached it.
+    fn draw_cut(&mut self, cut: &Cut) {
+        let reach = (0.25 * self.layout.columns.pitch).min(16.0);
+        for part in cut.crossings.split(Option::is_none) {
+            let crossings = part
+                .iter()
+                .flatten()
+                .map(|&node| self.heights.point_of(node));
+            let points =
+                Vec::from_iter(crossings.flat_map(|(x, y)| [(x - reach, y), (x + reach, y)]));
+            for &ends in points.array_windows() {
                 self.painter.line(ends, 1.8, Some((5.0, 3.0)), cut.ink, 0.9);
             }
         }
-        self.draw_causal_path();
     }
 
     /// Underlays the arrows and the lanes that lead from one selected event to the other.
@@ -216,9 +244,9 @@ impl<'a> Artist<'a> {
         for &[from, to] in nodes.array_windows() {
             let mut incoming = graph.nodes[to].incoming.iter();
             let points = match incoming.find(|&&link| graph.links[link].tail == from) {
-                Some(&link) => self.placement.paths[link].clone(),
+                Some(&link) => self.heights.path_of(link),
                 None => [from, to]
-                    .map(|node| (graph.nodes[node].x, self.placement.ys[node]))
+                    .map(|node| (graph.nodes[node].x, self.heights.y_of(node)))
                     .to_vec(),
             };
             for &ends in points.array_windows() {
@@ -229,7 +257,7 @@ impl<'a> Artist<'a> {
 
     fn draw_partitions(&mut self) {
         for (side, span) in &self.layout.graph.sides {
-            let [top, bottom] = self.layout.span_ys(self.placement, *span);
+            let [top, bottom] = self.heights.ys_of(*span);
             let [left, right] = self.layout.columns.edges_of(side);
             let area = Rect {
                 x: left,
@@ -243,7 +271,7 @@ impl<'a> Artist<'a> {
     }
 
     fn draw_band(&mut self, band: &Band) {
-        let [top, bottom] = self.layout.span_ys(self.placement, band.span);
+        let [top, bottom] = self.heights.ys_of(band.span);
         let x = self.layout.columns.xs[band.lane];
         // A gap shows where one state follows another of the same colour.
         let height = (bottom - top - 1.4).max(1.0);
@@ -266,9 +294,15 @@ impl<'a> Artist<'a> {
 
     /// A folded stretch is a strip that interrupts all lanes, so that it does not look like a bar.
     fn draw_folds(&mut self) {
-        for (node, &y) in self.layout.graph.nodes.iter().zip(&self.placement.ys) {
-            if let (NodeKind::Fold(_), Some(strip)) = (node.kind, node.footprint(0.0, y)) {
-                let area = strip.bounds();
+        for (node, &y) in self
+            .layout
+            .graph
+            .nodes
+            .iter()
+            .zip(&self.heights.placement.xs)
+        {
+            if let (NodeKind::Fold(_), Some(strip)) = (node.kind, node.shape) {
+                let area = strip.moved(0.0, y).bounds();
                 self.painter
                     .add(Shape::Fill(area), ColourRole::tint(Hue::Grey), 1.0);
                 for y in [area.y, area.bottom()] {
@@ -282,16 +316,11 @@ impl<'a> Artist<'a> {
     }
 
     fn draw_arrows(&mut self) {
-        let links = self.layout.graph.links.iter().zip(&self.placement.paths);
-        let mut links = Vec::from_iter(links);
-        links.sort_by_key(|(link, _)| link.line.stroke != Stroke::Faint);
-        for (link, path) in links {
-            let mut line = ArrowLine {
-                bends: path[1..path.len() - 1].to_vec(),
-                ..link.line.clone()
-            };
-            line.hitbox.from = path[0];
-            line.hitbox.to = path[path.len() - 1];
+        let mut links = Vec::from_iter(self.layout.graph.links.iter().enumerate());
+        links.sort_by_key(|(_, link)| link.line.stroke != Stroke::Faint);
+        for (position, link) in links {
+            let mut line = link.line.clone();
+            line.set_path(&self.heights.path_of(position));
             self.painter.draw_arrow(&line);
             for (node, at) in [(link.tail, line.hitbox.from), (link.head, line.hitbox.to)] {
                 if self.layout.graph.nodes[node].kind == NodeKind::Dot {
@@ -305,9 +334,9 @@ impl<'a> Artist<'a> {
     fn draw_marks(&mut self) {
         let VerticalLayout { graph, drawing, .. } = self.layout;
         let mut clocks = BTreeMap::new();
-        for label in &self.labels.placed {
-            if let Subject::Clock(node) = label.subject {
-                clocks.insert(node, label.area.bounds());
+        for (label, place) in self.heights.placement.placed(&self.heights.chart) {
+            if let Subject::Clock(mark) = label.subject {
+                clocks.insert(drawing.marks[mark].id, place);
             }
         }
         let offending = drawing.offending_records();
@@ -316,9 +345,9 @@ impl<'a> Artist<'a> {
                 continue;
             };
             let mark = &drawing.marks[mark];
-            let at = (node.x, self.placement.ys[position]);
+            let at = (node.x, self.heights.y_of(position));
             let mut spot = MarkSpot::new(mark.kind, mark.lane, at, ColourRole::ink(mark.hue));
-            spot.at.0 += self.placement.offsets[position];
+            spot.at = self.heights.point_of(position);
             spot.is_faint = mark.is_faint;
             spot.alpha = drawing.alpha_of(mark.id);
             if mark.bar.is_none() {
@@ -341,12 +370,11 @@ impl<'a> Artist<'a> {
                 &spot,
                 drawing.emphasis(&offending, &|id| mark.stands_for(id)),
             );
-            if let (Some(clock), Some(rect)) = (&mark.clock, clocks.get(&position)) {
-                // The lane would strike through the digits.
-                if self.layout.columns.lanes_under(rect.x, rect.right()) > 0 {
+            if let (Some(clock), Some(place)) = (&mark.clock, clocks.get(&mark.id)) {
+                let rect = place.area.bounds().transposed();
+                if place.is_crossed() || self.layout.columns.lanes_under(rect.x, rect.right()) > 0 {
                     let owner = self.painter.owner.take();
-                    self.painter
-                        .add(Shape::Fill(*rect), ColourRole::Paper, 0.85);
+                    self.painter.clear_behind(rect);
                     let items = &mut self.painter.scene.items;
                     let group = items
                         .iter()
@@ -358,7 +386,8 @@ impl<'a> Artist<'a> {
                     items[start..].rotate_right(1);
                     self.painter.owner = owner;
                 }
-                self.painter.write_clock(*rect, clock, 1.0);
+                self.painter
+                    .write_clock(rect, &clock.in_form(place.form), 1.0);
             }
             self.painter.owner = None;
 
@@ -384,40 +413,25 @@ impl<'a> Artist<'a> {
 
     fn draw_labels(&mut self) {
         let VerticalLayout { graph, columns, .. } = self.layout;
-        for label in &self.labels.placed {
-            match label.subject {
-                Subject::Tag(band) => {
-                    // The tag reaches its band, even if its text stands at the side.
-                    let band = &graph.bands[band];
-                    let text = label.area.bounds();
-                    let left = text.x.min(columns.xs[band.lane]);
-                    let right = text.right().max(columns.xs[band.lane]);
-                    let rect = Rect {
-                        x: left,
-                        w: right - left,
-                        ..text
-                    };
-                    self.add_to_background(rounded_rect(rect, 3.0), band_fill(band));
-                }
-                Subject::Arrow(link) => {
-                    let hitbox = graph.links[link].line.hitbox;
-                    let area = label.area;
-                    let end = |side: f32| {
-                        let reach = side * area.half.0;
-                        (
-                            area.centre.0 + reach * area.along.0,
-                            area.centre.1 + reach * area.along.1,
-                        )
-                    };
-                    self.painter.scene.labels.push(LabelHitbox {
-                        of: (hitbox.message, hitbox.copy),
-                        line: (end(-1.0), end(1.0)),
-                        half: area.half.1,
-                    });
-                }
-                Subject::Clock(_) | Subject::Note(_) | Subject::Other => {}
+        let Heights {
+            chart, placement, ..
+        } = self.heights;
+        let lines = self.layout.lines();
+        for (label, place) in placement.placed(chart) {
+            if let Subject::State(band) = label.subject {
+                // The tag reaches its band, even if its text stands at the side.
+                let band = &graph.bands[band];
+                let text = place.area.bounds().transposed();
+                let left = text.x.min(columns.xs[band.lane]);
+                let right = text.right().max(columns.xs[band.lane]);
+                let rect = Rect {
+                    x: left,
+                    w: right - left,
+                    ..text
+                };
+                self.add_to_background(rounded_rect(rect, 3.0), band_fill(band));
             }
-            self.write_label(label);
+            self.painter.write_label(chart, label, place, &lines);
         }
     }
 
@@ -430,22 +444,6 @@ impl<'a> Artist<'a> {
             .position(|item| item.part.is_some())
             .unwrap_or(items.len() - 1);
         items[first..].rotate_right(1);
-    }
-
-    fn write_label(&mut self, label: &Label) {
-        let Label { area, font, .. } = label;
-        let is_upright = area.along == (1.0, 0.0);
-        for (number, line) in label.lines.iter().enumerate() {
-            let from_middle = number as f32 - (label.lines.len() - 1) as f32 / 2.0;
-            let down = from_middle * TAG_LINE_PX + BASELINE * font.size;
-            let at = (
-                area.centre.0 - down * area.along.1,
-                area.centre.1 + down * area.along.0,
-            );
-            let along = (!is_upright).then_some(area.along);
-            let shape = font.centred().shape_along(at, along, line.clone());
-            self.painter.add(shape, font.ink, 1.0);
-        }
     }
 
     /// The number, the time and the sentences of a row. `None` if it has no step.
@@ -461,7 +459,7 @@ impl<'a> Artist<'a> {
         }
         let row = &rows[position];
         let event = row.event?;
-        let [top, bottom] = [position, position + 1].map(|edge| self.placement.row_edges[edge]);
+        let [top, bottom] = [position, position + 1].map(|edge| self.heights.row_edges[edge]);
         let lines = self.arrange_text(position);
         let first_y = lines
             .first()
@@ -504,8 +502,8 @@ impl<'a> Artist<'a> {
     fn locate_step(&mut self, event: RecordId, number: Point) {
         let VerticalLayout { graph, drawing, .. } = self.layout;
         let near = graph.node_near(drawing, event);
-        let y = near.map_or(self.placement.row_edges[0], |node| self.placement.ys[node]);
-        let later = graph.nodes.iter().zip(&self.placement.ys);
+        let y = near.map_or(self.heights.row_edges[0], |node| self.heights.y_of(node));
+        let later = graph.nodes.iter().zip(&self.heights.placement.xs);
         let at_us = drawing.times().us(event);
         let earlier = later.take_while(|(node, _)| node.at_us < at_us);
         let earlier = earlier.filter(|(node, _)| node.has_time());
@@ -528,8 +526,8 @@ impl<'a> Artist<'a> {
         let layout = self.layout;
         let row = &layout.rows[number];
         let style = layout.columns.text;
-        let top = self.placement.row_edges[number];
-        let bottom = self.placement.row_edges[number + 1];
+        let top = self.heights.row_edges[number];
+        let bottom = self.heights.row_edges[number + 1];
         let count = |paragraphs: &[Paragraph]| paragraphs.iter().map(|text| text.lines.len()).sum();
         let paragraphs = if style.height_of(count(&row.spread)) <= bottom - top + 0.1 {
             &row.spread
@@ -548,7 +546,7 @@ impl<'a> Artist<'a> {
             let lowest =
                 bottom - style.height_of(count(&paragraphs[position..])) + style.first_line;
             let node = layout.graph.node_near(&layout.drawing, paragraph.record);
-            let wanted = node.map_or(y, |node| self.placement.ys[node]).min(lowest);
+            let wanted = node.map_or(y, |node| self.heights.y_of(node)).min(lowest);
             // A smaller step would only look like uneven leading.
             if (position > 0 || first_may_move) && wanted > y + 6.0 {
                 y = wanted;
@@ -590,7 +588,7 @@ impl<'a> Artist<'a> {
         if let Some(Violation { id: None, rule, .. }) = drawing.violations().pop() {
             remarks.push(format!("The rule “{rule}” is violated in the end."));
         }
-        remarks.extend(drawing.remarks_on_marks(self.labels.missing_clocks));
+        remarks.extend(drawing.remarks_on_marks(self.painter.scene.clockless));
         self.painter.scene.footer.note = drawing.note(remarks, is_figure);
     }
 }

@@ -1,18 +1,18 @@
 //! What a vertical figure draws, in the order of the trace and without heights: nodes, and the
 //! arrows, bands and areas between them.
 
-use super::Style;
 use super::columns::Columns;
 use super::steps::Row;
-use crate::layout::painter::footprint::Footprint;
 use crate::layout::painter::{ArrowEnd, ArrowLine, MARK_RADIUS, WAITING_DASH, chip_width};
 use crate::layout::painter::{BAR_OVERHANG, BAR_THICKNESS};
+use crate::layout::placement::footprint::Footprint;
 use crate::layout::view::DiagramView;
 use crate::scene::theme::ColourRole;
 use crate::scene::{ArrowHitbox, Point, Rect};
-use crate::select::drawing::{BandStart, Drawing, Mark, Side, Transmission};
+use crate::select::drawing::{Drawing, Mark, Side, State, Transmission};
 use crate::select::pointer::CutLine;
-use lightcone_trace::hints::{BandHint, BandShape, Hue};
+use crate::select::wording::Wording;
+use lightcone_trace::hints::{BandHint, BandShape};
 use lightcone_trace::{DropReason, MessageId, NodeId, RecordId, RecordKind};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -28,7 +28,7 @@ pub(super) const DOT_RADIUS: f32 = 2.4;
 const CHIP_OVERLAP: f32 = 5.0;
 const CHIP_CLEARANCE: f32 = 12.0;
 /// From an outer lane to a chip beside it.
-const CHIP_DISTANCE: f32 = 9.0;
+pub(super) const CHIP_DISTANCE: f32 = 9.0;
 /// How far the ring around a chip or a bar reaches.
 const RING_PADDING: f32 = 5.0;
 
@@ -44,7 +44,7 @@ pub(super) fn room_for_chip(drawing: &Drawing, text: &str) -> f32 {
 
 /// Orders the nodes of one record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Slot {
+pub(super) enum Slot {
     /// Where an arrow from before the figure comes in.
     Edge(usize),
     /// The line of a cut, just before the record.
@@ -61,8 +61,7 @@ pub(crate) enum Slot {
     Unreceived(MessageId),
 }
 
-/// Identifies a node, also in another layout of the same run.
-pub(crate) type NodeKey = (RecordId, Slot);
+pub(super) type NodeKey = (RecordId, Slot);
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum NodeKind {
@@ -87,7 +86,7 @@ pub(super) struct Node {
     /// Where its arrows end.
     pub(super) x: f32,
     /// What it covers at a height of 0; `None` if it is invisible.
-    shape: Option<Footprint>,
+    pub(super) shape: Option<Footprint>,
     /// How far it may move sideways to give way to an arrow, best first. Only a chip can.
     pub(super) offsets: Vec<f32>,
     /// The lanes on which it takes room.
@@ -98,12 +97,6 @@ pub(super) struct Node {
 }
 
 impl Node {
-    pub(super) fn footprint(&self, offset: f32, y: f32) -> Option<Footprint> {
-        let mut shape = self.shape?;
-        shape.centre = (shape.centre.0 + offset, y);
-        Some(shape)
-    }
-
     /// An arrow that gets no further ends at no particular time.
     pub(super) fn has_time(&self) -> bool {
         !matches!(self.key.1, Slot::Unreceived(_))
@@ -134,8 +127,10 @@ pub(super) struct Band {
     pub(super) lane: usize,
     pub(super) span: Span,
     pub(super) hint: Arc<BandHint>,
-    /// The wording of its state in this figure. Empty if it needs none.
+    /// Empty if it needs none.
     pub(super) tag: String,
+    /// Whether it is the past or the future of the event in focus, and no state.
+    pub(super) is_cone: bool,
 }
 
 /// The user's cut, or one of the lab's, such as a snapshot.
@@ -154,8 +149,6 @@ pub(super) struct Graph {
     pub(super) sides: Vec<(Side, Span)>,
     pub(super) cuts: Vec<Cut>,
     pub(super) fold_names: Vec<String>,
-    /// By the records at which the bars stand.
-    pub(super) bar_names: BTreeMap<RecordId, String>,
 }
 
 impl Graph {
@@ -165,10 +158,8 @@ impl Graph {
         rows: &[Row],
         view: &DiagramView,
     ) -> Graph {
-        let style = view.paper().map_or(Style::PLAIN, |paper| paper.style);
         let mut builder = GraphBuilder {
             bufferings: drawing.told_bufferings(),
-            style,
             is_printed: view.millimetres.is_some(),
             crosses: BTreeMap::new(),
             drawing,
@@ -196,7 +187,7 @@ impl Graph {
             None => builder.add_hinted_cuts(),
         }
         let mut graph = builder.graph.sorted();
-        graph.choose_wordings(drawing, columns, style);
+        graph.remove_repeated_bands();
         graph
     }
 
@@ -218,13 +209,14 @@ impl Graph {
         self
     }
 
-    /// Whether only its tag shows that a band is another state than the one before it.
-    pub(super) fn looks_like_previous(&self, band: usize) -> bool {
-        let [.., previous, own] = &self.bands[..=band] else {
-            return false;
-        };
-        (previous.lane, previous.hint.hue) == (own.lane, own.hint.hue)
-            && previous.hint.wordings.last() != own.hint.wordings.last()
+    /// The box of a transaction goes if it only repeats the label of the arrow at whose head it begins.
+    fn remove_repeated_bands(&mut self) {
+        self.bands.retain(|band| {
+            let incoming = band.span[0].map_or(&[][..], |node| &self.nodes[node].incoming);
+            let mut labels = incoming.iter().map(|&link| &self.links[link].line.label);
+            band.hint.shape != BandShape::Solid
+                || !labels.any(|label| band.hint.wordings.contains(label))
+        });
     }
 
     /// The node that stands for a record: its mark or its cross, or else the last node before it.
@@ -243,7 +235,6 @@ struct GraphBuilder<'a> {
     columns: &'a Columns,
     rows: &'a [Row],
     offending: Vec<RecordId>,
-    style: Style,
     is_printed: bool,
     /// The crosses so far, by the tail of their arrow and the bits of their position.
     crosses: BTreeMap<(usize, u32), usize>,
@@ -459,13 +450,15 @@ impl GraphBuilder<'_> {
             ..ArrowHitbox::default()
         };
         let mut line = self.drawing.styled_line(hitbox, &drawn.hint);
-        line.wordings = self.drawing.wordings_of(drawn);
+        line.start = drawn.start;
+        line.arrival = Some(arrow.end);
+        line.label = self.drawing.label_of(drawn);
         // Along an axis, the box at one of its ends would say what the arrow carries.
-        if line.wordings.is_empty()
+        if line.label.is_empty()
             && !arrow.link
             && drawn.lanes.iter().any(|&lane| self.drawing.has_boxes(lane))
         {
-            line.wordings = self.drawing.label_without_box(drawn);
+            line.label = self.drawing.label_without_box(drawn);
         }
         if arrow.end >= records.end {
             return self.add_unreceived(tail, drawn.lanes, line);
@@ -535,7 +528,7 @@ impl GraphBuilder<'_> {
         let place = (tail, x.to_bits());
         let head = match self.crosses.get(&place) {
             Some(&shared) if !self.drawing.is_cited(loss) => {
-                line.wordings.clear();
+                line.label.clear();
                 shared
             }
             _ => {
@@ -558,7 +551,7 @@ impl GraphBuilder<'_> {
                 ..ArrowHitbox::default()
             };
             let mut line = self.drawing.styled_line(hitbox, message.hint);
-            line.wordings = self.drawing.message_wordings(message.id, 1, message.hint);
+            line.label = self.drawing.message_label(message.id, 1, message.hint);
             self.add_unreceived(tail, message.lanes, line);
         }
     }
@@ -589,40 +582,23 @@ impl GraphBuilder<'_> {
     }
 
     fn add_bands(&mut self, lane: usize) {
-        let drawing = self.drawing;
-        let row = &drawing.lanes.all[lane];
-        if row.is_thin {
-            return;
-        }
-        let starts = drawing.merged_bands(lane, self.style.is_dense);
-        let mut changes: Vec<(Option<usize>, Option<Arc<BandHint>>)> = Vec::new();
-        for (position, start) in starts.iter().enumerate() {
-            let next = starts.get(position + 1);
-            let mut band = start.band.clone();
-            if next.is_some_and(|next| self.is_instant(start, next, lane)) {
-                // A crash or a pause still has to end at its mark.
-                let previous = changes.last().and_then(|(_, hint)| hint.as_deref());
-                if previous.is_none_or(|hint| hint.shape != BandShape::Dashed) {
-                    continue;
-                }
-                band = None;
-            }
-            let node = self.start_of_band(start.record, lane);
-            // Of several changes at one node, only the last can be seen.
+        let mut changes: Vec<(Option<usize>, State)> = Vec::new();
+        for state in self.drawing.states(lane) {
+            let node = self.start_of_band(&state, lane);
+            // Of the states with which the figure begins, only the last can be seen.
             changes.pop_if(|(previous, _)| *previous == node);
-            if changes.last().is_none_or(|(_, hint)| *hint != band) {
-                changes.push((node, band));
-            }
+            changes.push((node, state));
         }
-        for (position, (from, hint)) in changes.iter().enumerate() {
+        for (position, (from, state)) in changes.iter().enumerate() {
             let to = changes.get(position + 1).and_then(|(node, _)| *node);
             let to = to.map(|node| self.first_chip_up_to(node, *from));
-            if let Some(hint) = hint {
+            if let Some(hint) = &state.band {
                 self.graph.bands.push(Band {
                     lane,
                     span: [*from, to],
-                    hint: drawing.words.band(hint),
-                    tag: String::new(),
+                    hint: Arc::clone(hint),
+                    tag: state.word.clone(),
+                    is_cone: false,
                 });
             }
         }
@@ -650,64 +626,23 @@ impl GraphBuilder<'_> {
             self.graph.bands.push(Band {
                 lane,
                 span: cone.span.map(|id| Some(self.by_key[&(id?, Slot::Mark)])),
+                tag: Wording::Full.of_state(&cone.hint).into(),
                 hint: cone.hint,
-                tag: String::new(),
+                is_cone: true,
             });
         }
     }
 
-    /// Whether a state ends at the time at which it began. It counts even then if it lasts from one
-    /// handler to the next, and a cache line's state if it lasts from one mark to the next.
-    fn is_instant(&self, start: &BandStart, next: &BandStart, lane: usize) -> bool {
-        let [from_us, to_us] = [start, next].map(|at| self.drawing.time_of(at.record));
-        if from_us != to_us {
-            return false;
-        }
-        let [Some(first), second] = [start, next].map(|at| self.mark_causing(at.record, lane))
-        else {
-            return true;
-        };
-        if start.band.as_deref().is_some_and(is_letter) {
-            Some(first) == second
-        } else {
-            self.drawing.marks[first].step.contains(&next.record)
-        }
-    }
-
-    /// The mark whose handler has changed a lane's band at a record. It may be another process's, as
-    /// when an expiry makes a client's lock stale.
-    fn mark_causing(&self, id: RecordId, lane: usize) -> Option<usize> {
-        let marks = &self.drawing.marks;
-        let first = marks.partition_point(|mark| mark.step.end <= id);
-        let handler = marks[first..]
-            .iter()
-            .take_while(|mark| mark.step.start <= id);
-        let tracks = self.drawing.lanes.tracks_around(lane);
-        let mut found = None;
-        for (position, mark) in (first..).zip(handler) {
-            let is_cause = match &mark.bar {
-                Some(bar) => bar.lanes.contains(&lane),
-                None => mark.lane == lane || !tracks.contains(&mark.lane),
-            };
-            if is_cause && (found.is_none() || mark.id <= id) {
-                found = Some(position);
-            }
-        }
-        found
-    }
-
     /// `None` for the state with which the figure begins.
-    fn start_of_band(&mut self, id: RecordId, lane: usize) -> Option<usize> {
+    fn start_of_band(&mut self, state: &State, lane: usize) -> Option<usize> {
         let drawing = self.drawing;
-        // All changes within a fold happen at its strip, even those at a mark that is drawn after it.
-        // Otherwise a later state would seem to come first.
-        let fold = drawing.start_of_fold(id);
-        let strip = fold.and_then(|first| self.by_key.get(&(first, Slot::Network)));
-        if let Some(&strip) = strip {
-            return Some(strip);
-        }
-        if let Some(mark) = self.mark_causing(id, lane) {
+        let id = state.record;
+        if let Some(mark) = state.mark {
             return Some(self.by_key[&(drawing.marks[mark].id, Slot::Mark)]);
+        }
+        // The strip of a fold.
+        if let Some(&strip) = self.by_key.get(&(id, Slot::Network)) {
+            return Some(strip);
         }
         let first_mark = drawing.marks.first().map_or(RecordId::MAX, |mark| mark.id);
         let first_step = self.rows[0].event.unwrap_or(RecordId::MAX);
@@ -783,17 +718,4 @@ fn mark_radius(mark: &Mark) -> f32 {
         // The corners of a diamond or a cross reach further.
         _ => MARK_RADIUS * 1.55,
     }
-}
-
-impl Band {
-    /// An idle state gets its word only if there is room to spare.
-    pub(super) fn needs_tag(&self) -> bool {
-        !self.tag.is_empty() && (self.hint.hue != Hue::Grey || is_letter(&self.hint))
-    }
-}
-
-fn is_letter(band: &BandHint) -> bool {
-    band.wordings
-        .last()
-        .is_some_and(|word| word.chars().count() == 1)
 }

@@ -1,70 +1,76 @@
 //! Finds an [`AxisScale`]: the largest number of pixels per microsecond at which everything has its
 //! room.
 //!
-//! One pass from left to right places each instant at its time, or further right if a mark, a
-//! clock, the word of a band or the label of an arrow needs that. The length of the result grows
-//! with the scale, so bisection finds it.
+//! One pass from left to right places each instant at its time, or further right if its marks, arrows or
+//! labels need that. The length of the result grows with the scale, so a few passes find it.
 //!
-//! An *instant* is a sequence of items with the same time. It is *pushed* if it lies to the right
-//! of where its time would put it. A *gap* is the space between two neighbouring lanes.
+//! An instant is *pushed* if it lies to the right of where its time would put it.
 
-use super::clearance::{
-    CHIP_REACH, Clearance, MARK_CLEARANCE, MARK_REACH, Obstacle, Ray, lane_positions,
-};
-use super::items::ArrowNeed;
-use super::items::LabelNeed;
-use super::items::{
-    BandNeed, Collector, HEADING_PADDING, Interval, Item, ItemKind, SILENCE_DELAYS_MIN,
-    SILENCE_SHARE_MIN, WORD_PADDING,
-};
+use super::items::{self, Interval, Item, SILENCE_DELAYS_MIN, SILENCE_SHARE_MIN, SLANT_PX};
 use super::{AxisScale, Knot, Silence};
+use crate::layout::axis::Draft;
 use crate::layout::painter::MARK_SPACING;
+use crate::layout::placement::{Chart, Faults, Room, Sweep, place_among};
 use crate::layout::view::DiagramView;
-use crate::select::drawing::Drawing;
-use crate::select::steps::KeyEvent;
 use crate::select::times::Axis;
+use lightcone_base::sort::sort_by;
 use lightcone_trace::RecordId;
+use std::ops::Range;
 
-/// The least horizontal extent of an arrow, so that it visibly points forwards.
-const SLANT_PX: f32 = 7.0;
 /// Room before the first mark and after the last.
 pub(super) const MARGIN_PX: f32 = 14.0;
 /// A picture starts at time 0 if that adds less than this share of its time. Such a short lead
 /// needs no grey column.
 const LEAD_SHARE_MAX: f64 = SILENCE_SHARE_MIN;
-/// If marks would be pushed by more than this share of the length, long intervals shrink to make
-/// room.
-const DISTORTION_MAX: f32 = 0.1;
-/// The share of the scale that must remain after making room for the longest wordings.
-const AMPLE_SCALE_MIN: f64 = 0.88;
+/// A placement is about to scale if its marks are pushed by at most this share of the length.
+const DISTORTION_MAX: f32 = 0.14;
+/// The faults that such a placement may have: a stray label or two, or a curve.
+const TO_SCALE_FAULTS_MAX: f32 = 0.7;
+/// If the labels alone take this share, long intervals shrink.
+const CROWDED_SHARE: f32 = 0.5;
 /// Intervals keep their length up to this many message delays.
 const TO_SCALE_DELAYS: f64 = 2.5;
-/// The number of times that the search for the scale halves its range.
-const BISECTION_STEPS: usize = 16;
+/// The faults that it is worth if time takes all of the length, and not none.
+const SCALE_WORTH: f32 = 2.0;
+/// The search for the scale ends after so many passes, or with one that leaves this share of the length.
+const PASSES_MAX: usize = 3;
+const SLACK_SHARE: f32 = 0.1;
 /// Only this many items of an instant decide where it starts.
-const ALIGNED_ITEMS_MAX: usize = 64;
-/// How many items back the search for an earlier mark on the same lane goes, within an instant.
-const LOOKBACK_ITEMS_MAX: usize = 16;
-/// How far chips make way for the arrows that leave their event.
-const CHIP_LEAD_MAX: f32 = 48.0;
-/// The shares of their width that labels try where room is tight. With less than all, some still
-/// fit on the other side of their arrows.
-const TIGHT_SHARES: [f32; 4] = [1.0, 0.75, 0.5, 0.25];
+const ALIGNED_ITEMS_MAX: usize = 16;
 /// The margin on each side of a grey column.
 const SILENCE_MARGIN_PX: f32 = 9.0;
+/// How far ahead of a pass the end of a row has to be known. No label is longer.
+const WALL_LEAD_PX: f32 = 600.0;
 
-/// How much room words get. Marks and clocks always get theirs.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+/// How firmly labels hold their places. Marks, clocks and needed labels get room at each level.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum LabelRoom {
-    /// No room for words.
-    Bare,
-    /// Each word of a band once on each lane, and each label once.
+    /// A label gives way rather than take more than a few pixels.
     Tight,
-    /// A short wording in every band, and every label.
     Readable,
-    /// The longest wording in every band.
+    /// A label gives way only to a slow arrow.
     Ample,
 }
+
+impl LabelRoom {
+    fn room(self) -> Room {
+        let (push_price, straightening_max) = match self {
+            LabelRoom::Tight => (5.0, 40.0),
+            LabelRoom::Readable => (1.4, 70.0),
+            LabelRoom::Ample => (0.5, 90.0),
+        };
+        Room {
+            push_price,
+            push_max: f32::MAX,
+            straightening_max,
+        }
+    }
+}
+
+/// The share of the length that times take at first. The rest is for the margins and for pushes.
+const TO_SCALE_FILL: f32 = 0.88;
+/// The share of the length that ample labels may fill. The rest shows how long things take.
+const AMPLE_FILL_MAX: f32 = 0.8;
 
 /// The settings of one pass from left to right.
 #[derive(Clone, Copy, Debug)]
@@ -72,113 +78,62 @@ struct Pass {
     px_per_us: f64,
     /// The longest interval that is drawn to scale. Longer ones shrink.
     to_scale_us: f64,
-    label_room: LabelRoom,
-    /// The share of their width that labels get if room is tight.
-    label_share: f32,
+    room: Room,
 }
 
 impl Pass {
     /// The pass in which time takes no room.
-    fn shortest(label_room: LabelRoom) -> Pass {
+    fn shortest(room: Room) -> Pass {
         Pass {
             px_per_us: 0.0,
             to_scale_us: f64::MAX,
-            label_room,
-            label_share: TIGHT_SHARES[TIGHT_SHARES.len() - 1],
-        }
-    }
-}
-
-/// What is known about a lane during a pass.
-#[derive(Clone, Copy, Debug, Default)]
-struct LaneCursor {
-    /// The right edge of the last mark or chip.
-    edge: f32,
-    /// The right edges of the last two clocks. They alternate between above and below the lane.
-    clock_edges: [f32; 2],
-    band: BandNeed,
-    band_start: f32,
-    /// The widest stretch without a mark in the current band.
-    widest_gap: f32,
-    /// The position of the last mark on any track of the process. Only its first track keeps this.
-    process_px: f32,
-}
-
-impl LaneCursor {
-    fn add_mark(&mut self, centre: f32, half_width: f32) {
-        self.widest_gap = self
-            .widest_gap
-            .max(centre - half_width - self.edge.max(self.band_start));
-        self.edge = centre + half_width;
-    }
-
-    /// The least position at which the current band may end.
-    fn band_end_min(&self, label_room: LabelRoom) -> f32 {
-        let needed = self.band.word_px[label_room as usize];
-        if self.band.is_solid {
-            self.band_start + needed
-        } else if needed > self.widest_gap {
-            // The word fits between none of the band's marks, so it needs room after the last.
-            self.edge.max(self.band_start) + needed
-        } else {
-            0.0
+            room,
         }
     }
 }
 
 /// The result of a pass.
+#[derive(Clone)]
 struct Placement {
+    pass: Pass,
     /// The position of each item.
     px: Vec<f32>,
     length: f32,
     /// How far instants were pushed from their times, in total.
     pushed: f32,
-}
-
-/// Spaces all instants equally, for a run in which only their order has a meaning.
-fn space_by_order(items: &mut [Item]) {
-    for instant in items.chunk_by_mut(|a, b| a.at_us == b.at_us) {
-        instant[0].interval = Interval::Elastic {
-            px: 0.0,
-            stretch: 1.0,
-        };
-    }
+    faults: Faults,
 }
 
 /// Everything that needs room along the axis of a view.
 pub(crate) struct Spacing {
     pub(super) items: Vec<Item>,
-    /// The bands that the lanes start with.
-    first_bands: Vec<BandNeed>,
-    records: std::ops::Range<RecordId>,
+    chart: Chart,
+    /// The items at both ends of each of the chart's arrows.
+    arrows: Vec<Option<[usize; 2]>>,
+    /// For each lane, the first track of its process.
+    first_tracks: Vec<usize>,
+    records: Range<RecordId>,
     /// The times beyond which the margins must not reach, because other events are there.
     bounds_us: (u64, u64),
     delay_us: f64,
-    /// The length of a row, if the picture wraps; no mark may straddle two rows.
+    /// The length of a row, if the picture wraps; nothing may straddle two rows.
     row_px: f32,
     is_wrapped: bool,
     has_columns: bool,
-    lane_ys: Vec<f32>,
-    /// How much of its room a heading gives up when there is little.
-    heading_saving: f32,
-    /// Whether a label fits below each lane. Between two tracks, none does.
-    label_gaps: Vec<bool>,
-    /// For each lane, the first track of its process.
-    first_tracks: Vec<usize>,
 }
 
 impl Spacing {
     /// `end_us` extends the axis beyond the last mark.
-    pub(crate) fn new(drawing: &Drawing, view: &DiagramView, end_us: Option<u64>) -> Spacing {
+    pub(crate) fn new(draft: Draft, view: &DiagramView, end_us: Option<u64>) -> Spacing {
+        let drawing = &draft.drawing;
         let times = drawing.times();
-        let records = drawing.records.clone();
-        let (mut collector, first_bands) = Collector::collect(drawing, view);
-        let items = &mut collector.items;
+        let mut items = items::collect(&draft, view);
 
         let instant = |id: RecordId, at_us: u64| Item {
             id,
             at_us,
             units: times.units_at(Axis::Story, at_us as f64),
+            is_news: true,
             ..Item::default()
         };
         let first_us = items.first().map_or(0, |item| item.at_us);
@@ -187,76 +142,54 @@ impl Spacing {
         // time 0 even if that event comes a few message delays later.
         let on_screen_us = end_us.map_or(0.0, |_| SILENCE_DELAYS_MIN * times.delay_us());
         let lead_max_us = on_screen_us.max(LEAD_SHARE_MAX * last_us as f64);
-        let has_short_lead = records.start == 0 && first_us > 0 && (first_us as f64) < lead_max_us;
+        let has_short_lead =
+            drawing.records.start == 0 && first_us > 0 && (first_us as f64) < lead_max_us;
         if items.is_empty() || has_short_lead {
             items.insert(0, instant(0, drawing.time_before().unwrap_or(0)));
         }
 
         // Held messages need room for their arrows.
-        let ends_with_held = records.end >= times.record_count() && times.ends_with_held_message();
+        let ends_with_held =
+            drawing.records.end >= times.record_count() && times.ends_with_held_message();
         let end_us = end_us.or(ends_with_held.then_some(times.end_us()));
-        if let Some(end_us) = end_us
-            && end_us > last_us
-        {
+        if let Some(end_us) = end_us.filter(|&end_us| end_us > last_us) {
             items.push(instant(RecordId::MAX, end_us));
         }
 
-        collector.link_arrows();
-        collector.classify_intervals();
+        let mut spacing = Spacing::of_items(draft, items);
+        items::classify_intervals(&mut spacing.items, &spacing.arrows, times);
+        // If only the order of events has a meaning, all instants are spaced equally.
         if times.is_only_order() {
-            space_by_order(&mut collector.items);
+            for instant in spacing.items.chunk_by_mut(|a, b| a.at_us == b.at_us) {
+                instant[0].interval = Interval::Elastic {
+                    px: 0.0,
+                    stretch: 1.0,
+                };
+            }
         }
-        Spacing::of_items(collector, first_bands)
+        spacing
     }
 
-    pub(super) fn of_items(collector: Collector<'_>, first_bands: Vec<BandNeed>) -> Spacing {
-        let Collector {
-            times,
-            view,
-            drawing,
-            ..
-        } = collector;
-        let records = drawing.records.clone();
-        let bounds_us = (
-            drawing.time_before().unwrap_or(0),
-            drawing.time_of(records.end).unwrap_or(u64::MAX),
-        );
-        let has_columns = collector.items.iter().any(|item| item.heading_px > 0.0);
-
-        let heading_saving = if view
-            .selection
-            .excerpt
-            .events
-            .iter()
-            .any(KeyEvent::is_automatic)
-        {
-            // With automatic steps, each column has a number, so a heading can give up less.
-            HEADING_PADDING / 6.0
-        } else {
-            HEADING_PADDING / 2.0
-        };
-        let lanes_below = drawing.lanes.all.iter().skip(1);
-        let label_gaps = lanes_below
-            .map(|below| !below.is_continuation)
-            .chain([true])
-            .collect();
-        let first_tracks = (0..drawing.lanes.all.len())
-            .map(|lane| drawing.lanes.tracks_around(lane).start)
-            .collect();
-
+    pub(super) fn of_items(draft: Draft, mut items: Vec<Item>) -> Spacing {
+        let arrows = items::add_distances(&mut items, &draft);
+        let Draft {
+            drawing, sketch, ..
+        } = draft;
+        let first_track = |lane: usize| drawing.lanes.tracks_around(lane).start;
         Spacing {
-            items: collector.items,
-            first_bands,
-            records,
-            bounds_us,
-            delay_us: times.delay_us(),
+            has_columns: items.iter().any(|item| item.heading_px > 0.0),
+            items,
+            chart: sketch.chart,
+            arrows,
+            first_tracks: (0..drawing.lanes.all.len()).map(first_track).collect(),
+            records: drawing.records.clone(),
+            bounds_us: (
+                drawing.time_before().unwrap_or(0),
+                drawing.time_of(drawing.records.end).unwrap_or(u64::MAX),
+            ),
+            delay_us: drawing.times().delay_us(),
             row_px: 1_000.0,
             is_wrapped: false,
-            has_columns,
-            lane_ys: lane_positions(&drawing.lanes, view),
-            heading_saving,
-            label_gaps,
-            first_tracks,
         }
     }
 
@@ -266,21 +199,120 @@ impl Spacing {
         self.is_wrapped = is_wrapped;
     }
 
+    /// The width of all labels together.
+    pub(crate) fn labels_px(&self) -> f32 {
+        let forms = self
+            .chart
+            .labels
+            .iter()
+            .filter_map(|label| label.forms.first());
+        forms.map(|form| form.size.0 + form.size.1).sum()
+    }
+
     /// The shortest length in which everything has its room.
     pub(crate) fn length_min(&self, label_room: LabelRoom) -> f32 {
-        self.place(Pass::shortest(label_room)).length
+        self.place(Pass::shortest(label_room.room()), f32::MAX)
+            .length
     }
 
-    /// The items with their positions if all words get their room, and the length that this takes.
-    pub(super) fn place_readably(self) -> (Vec<(Item, f32)>, f32) {
-        let placement = self.place(Pass::shortest(LabelRoom::Readable));
-        (
-            self.items.into_iter().zip(placement.px).collect(),
-            placement.length,
-        )
+    /// Whether that is at most `length`. A long run is not placed to its end.
+    pub(crate) fn fits(&self, label_room: LabelRoom, length: f32) -> bool {
+        self.place(Pass::shortest(label_room.room()), length).length <= length
     }
 
-    fn interval_px(&self, before: &Item, item: &Item, pass: Pass) -> f32 {
+    /// The time that the intervals take whose width follows from their duration.
+    fn timed_us(&self, to_scale_us: f64) -> f64 {
+        let intervals = self
+            .items
+            .array_windows()
+            .filter(|[_, item]| item.interval == Interval::Timed);
+        intervals
+            .map(|[before, item]| ((item.at_us - before.at_us) as f64).min(to_scale_us))
+            .sum()
+    }
+
+    /// The placement that is about to scale, if every label finds its place there.
+    fn to_scale_within(&self, length: f32) -> Option<Placement> {
+        let mut pass = Pass::shortest(LabelRoom::Readable.room());
+        let untimed_px: f32 = (0..self.items.len())
+            .map(|item| self.interval_px(item, pass))
+            .sum();
+        let timed_us = self.timed_us(f64::MAX);
+        let mut timed_px = TO_SCALE_FILL * length - untimed_px;
+        if self.has_columns || timed_us == 0.0 || self.items.len() as f32 * MARK_SPACING > length {
+            return None;
+        }
+        // The second attempt knows how much the labels add.
+        for _ in 0..2 {
+            pass.px_per_us = f64::from(timed_px.max(0.0)) / timed_us;
+            let placement = self.place(pass, (1.0 + DISTORTION_MAX) * length);
+            let is_complete = placement.px.len() == self.items.len();
+            if !is_complete
+                || placement.faults.total() > TO_SCALE_FAULTS_MAX
+                || placement.pushed > DISTORTION_MAX * length
+            {
+                return None;
+            }
+            if placement.length <= length {
+                return Some(placement);
+            }
+            timed_px -= placement.length - TO_SCALE_FILL * length;
+        }
+        None
+    }
+
+    /// The best placement within a length, if time takes no room. `None` if even the tightest is longer.
+    fn best_within(&self, length: f32) -> Option<Placement> {
+        // Ample labels that leave time no room are good only if the others have more faults.
+        let price = |it: &Placement| {
+            let is_full =
+                it.pass.room == LabelRoom::Ample.room() && it.length > AMPLE_FILL_MAX * length;
+            (it.faults.serious(), is_full)
+        };
+        let mut best: Option<Placement> = None;
+        for label_room in [LabelRoom::Ample, LabelRoom::Readable, LabelRoom::Tight] {
+            let next = self.place(Pass::shortest(label_room.room()), length);
+            let fitting = Some(next).filter(|next| next.length <= length);
+            best = best.into_iter().chain(fitting).min_by_key(price);
+            // With less room, more labels would stray.
+            if best.as_ref().is_some_and(|best| price(best) == (0, false)) {
+                break;
+            }
+        }
+        best
+    }
+
+    /// What is wrong with that placement, and the share of the length that it takes.
+    pub(crate) fn judge(&self, length: f32) -> Option<(Faults, f32)> {
+        let best = self
+            .to_scale_within(length)
+            .or_else(|| self.best_within(length));
+        let mut best = best?;
+        if best.faults.is_clean() {
+            best.faults.labels = self.faulty_labels(&best);
+        }
+        Some((best.faults, best.length / length))
+    }
+
+    /// The position of each item if time takes no room, and the length that this takes.
+    pub(super) fn place_closely(&self, room: Room) -> (Vec<f32>, f32) {
+        let placement = self.place(Pass::shortest(room), f32::MAX);
+        (placement.px, placement.length)
+    }
+
+    /// The lanes of an item, each as the first track of its process.
+    fn processes_of(&self, item: &Item) -> Range<usize> {
+        match item.lanes.is_empty() {
+            true => 0..0,
+            false => self.first_tracks[item.lanes.start]..self.first_tracks[item.lanes.end - 1] + 1,
+        }
+    }
+
+    /// The width of the interval before an item.
+    fn interval_px(&self, position: usize, pass: Pass) -> f32 {
+        let Some([before, item]) = self.items[..=position].last_chunk() else {
+            return 0.0;
+        };
         let us = (item.at_us - before.at_us) as f64;
         match item.interval {
             Interval::Elastic { px, stretch } => {
@@ -300,192 +332,215 @@ impl Spacing {
         }
     }
 
-    fn place(&self, pass: Pass) -> Placement {
-        let within_row = |item: &Item, px: f32| {
-            if self.is_wrapped {
-                self.within_row(item, px)
-            } else {
-                px
-            }
+    /// Gives up once the result is longer than `length_max`.
+    fn place(&self, pass: Pass, length_max: f32) -> Placement {
+        let intervals =
+            Vec::from_iter((0..self.items.len()).map(|item| self.interval_px(item, pass)));
+        let due = intervals.iter().scan(0.0, |sum, px| {
+            *sum += px;
+            Some(*sum)
+        });
+        let due = Vec::from_iter(due);
+        let forecast = |ends: &Option<[usize; 2]>| {
+            ends.map_or(0.0, |[from, to]| due[to] - due[from])
+                .max(SLANT_PX)
         };
-        let lanes = self
-            .first_bands
-            .iter()
-            .map(|&band| LaneCursor {
-                band,
-                ..LaneCursor::default()
-            })
-            .collect();
-        let gap_edges = vec![0.0; self.first_bands.len() + 1];
+        let lanes = self.first_tracks.len();
         let mut state = PassState {
-            label_room: pass.label_room,
-            label_share: pass.label_share,
-            px_per_us: pass.px_per_us as f32,
-            lanes,
-            gap_edges,
-            label_gaps: &self.label_gaps,
-            first_tracks: &self.first_tracks,
-            heading_saving: if pass.label_room <= LabelRoom::Tight {
-                self.heading_saving
-            } else {
-                0.0
-            },
+            spacing: self,
+            sweep: Sweep::new(
+                &self.chart,
+                pass.room,
+                self.arrows.iter().map(forecast).collect(),
+            ),
+            lane_edges: vec![0.0; lanes],
+            process_px: vec![0.0; lanes],
             heading_edge: 0.0,
-            clearance: Clearance::new(&self.lane_ys),
+            row_start: 0.0,
             px: Vec::with_capacity(self.items.len()),
         };
 
         let mut end = MARGIN_PX;
         let mut pushed = 0.0;
+        let mut next_wall = if self.is_wrapped {
+            self.row_px
+        } else {
+            f32::MAX
+        };
         let is_same_instant = |a: &Item, b: &Item| {
             a.at_us == b.at_us && !b.is_sequential && a.fixed_px.is_some() == b.fixed_px.is_some()
         };
         for instant in self.items.chunk_by(is_same_instant) {
-            if instant[0].fixed_px.is_some() {
-                end = end.max(state.commit_fixed(instant));
-                continue;
+            if end > length_max {
+                break;
             }
-
             // The instant is due one interval after the last, but its items may need more room.
             let first = state.px.len();
-            let interval_px = match first.checked_sub(1) {
-                Some(before) => self.interval_px(&self.items[before], &instant[0], pass),
-                None => 0.0,
-            };
-            let due = end + interval_px;
-
-            // Simultaneous events line up, unless they are on the same lane.
-            let is_leading = |i: usize| {
-                !instant[..i]
-                    .iter()
-                    .rev()
-                    .take(LOOKBACK_ITEMS_MAX)
-                    .any(|other| other.lane == instant[i].lane && other.half_width > 0.0)
-            };
-            let leading = (0..instant.len())
-                .filter(|&i| i < ALIGNED_ITEMS_MAX && (is_leading(i) || instant[i].band.is_some()));
-            let mut start = leading
-                .map(|i| state.least_position(&instant[i]))
-                .fold(due, f32::max);
-            start += instant.iter().map(|item| item.push).fold(0.0, f32::max);
-
-            for item in instant {
-                start = within_row(item, start);
+            let due = end + intervals[first];
+            while next_wall < due + WALL_LEAD_PX {
+                state.sweep.add_wall(next_wall);
+                next_wall += self.row_px;
             }
-
-            let mut last = start;
-            for (i, item) in instant.iter().enumerate() {
-                let px = if item.has_own_mark() {
-                    within_row(item, state.clear_position(item, start))
-                } else if item.arrow.is_some() {
-                    state.clear_position(item, start)
-                } else {
-                    // An item without a mark of its own stays with the mark before it.
-                    let is_host = |other: &Item| item.lane.is_none() || other.lane == item.lane;
-                    let host = instant[..i].iter().rposition(is_host);
-                    host.map_or(start, |host| state.px[first + host])
-                };
-                state.commit(item, px);
-                last = last.max(px);
-            }
+            let (start, last) = state.place_instant(instant, due);
             pushed += if first == 0 { last - start } else { last - due };
-            end = last;
+            end = end.max(last);
         }
 
-        let length = state.needed_length().max(end + MARGIN_PX);
+        let reach = state.sweep.tuck_in(
+            state
+                .lane_edges
+                .iter()
+                .fold(end + MARGIN_PX, |end, edge| end.max(*edge)),
+        );
+        let edges = state.lane_edges.iter().map(|edge| edge + 4.0);
+        let needs = edges.chain([state.heading_edge, reach]);
         Placement {
-            px: state.px,
-            length,
+            pass,
+            length: needs.fold(end + MARGIN_PX, f32::max),
             pushed,
+            faults: state.sweep.faults(),
+            px: state.px,
         }
     }
 
-    /// Moves an item to the next row if it would straddle two.
-    fn within_row(&self, item: &Item, px: f32) -> f32 {
-        let reach = item.half_width.max(item.clock_px / 2.0) + 3.0;
-        let after = (reach + item.trail).max(item.heading_px);
-        let row_start = ((px + after) / self.row_px).floor() * self.row_px;
-        if (item.half_width > 0.0 || item.heading_px > 0.0) && reach + after < self.row_px {
-            px.max(row_start + reach + 6.0)
-        } else {
-            px
-        }
-    }
-
-    /// The pass with the largest scale that fits in `length`, or scale 0. Words get the room that
-    /// they have in `words`.
-    fn largest_scale(&self, length: f32, to_scale_us: f64, words: Pass) -> Pass {
-        let intervals = self
-            .items
-            .windows(2)
-            .filter(|pair| pair[1].interval == Interval::Timed);
-        let timed_us: f64 = intervals
-            .map(|pair| ((pair[1].at_us - pair[0].at_us) as f64).min(to_scale_us))
-            .sum();
+    /// The placement with the largest scale that fits in `length`, unless a smaller one has fewer faults.
+    /// `shortest` has scale 0.
+    fn largest_scale(&self, length: f32, to_scale_us: f64, shortest: &Placement) -> Placement {
+        let timed_us = self.timed_us(to_scale_us);
         // A lone instant has no intervals, but still needs a scale for the times in its margins.
         let span_us = if timed_us > 0.0 {
             timed_us
         } else {
             4.0 * self.delay_us
         };
-        let mut low = 0.0;
-        let mut high = f64::from(length) / span_us;
-        let pass = |px_per_us| Pass {
-            px_per_us,
-            to_scale_us,
-            ..words
+        let place = |px_per_us: f64| {
+            let pass = Pass {
+                px_per_us,
+                to_scale_us,
+                ..shortest.pass
+            };
+            self.place(pass, f32::MAX)
         };
-        for _ in 0..BISECTION_STEPS {
-            let middle = f64::midpoint(low, high);
-            if self.place(pass(middle)).length <= length {
-                low = middle;
-            } else {
-                high = middle;
+        let widest = f64::from(length) / span_us;
+        if timed_us == 0.0 {
+            let placement = place(widest);
+            if placement.length <= length {
+                return placement;
             }
         }
-        pass(low)
+
+        // Each pass aims at where the line between the nearest two so far reaches the length. The widest is a
+        // guess: time takes all of the length, and about a third of the pushes remain.
+        let mut bounds = [
+            (0.0, shortest.length),
+            (widest, length + shortest.length / 3.0),
+        ];
+        let worth =
+            |it: &Placement| SCALE_WORTH * (it.pass.px_per_us / widest) as f32 - it.faults.total();
+        let mut fitting = vec![shortest.clone()];
+        fitting[0].pass.to_scale_us = to_scale_us;
+        for _ in 0..PASSES_MAX {
+            let [(low, short), (high, long)] = bounds;
+            if short >= (1.0 - SLACK_SHARE) * length
+                && (fitting[fitting.len() - 1].faults.total() <= shortest.faults.total()
+                    || short > length)
+            {
+                break;
+            }
+            let share = ((1.0 - SLACK_SHARE / 2.0) * length - short) / (long - short);
+            let next = place(low + (high - low) * f64::from(share.clamp(0.1, 0.95)));
+            bounds[usize::from(next.length > length)] = (next.pass.px_per_us, next.length);
+            // A truer scale is worth a stray label, but none that is covered.
+            if next.length <= length && next.faults.serious() <= shortest.faults.serious() {
+                fitting.push(next);
+            }
+        }
+
+        sort_by(&mut fitting, |a, b| worth(b).total_cmp(&worth(a)));
+        let mut stretched = fitting
+            .iter()
+            .filter_map(|placement| self.stretched(placement, length));
+        stretched.next().unwrap_or_else(|| fitting[0].clone())
     }
 
-    /// The scale with the most label room for a length. The scale is longer if marks and clocks
-    /// need more.
-    pub(crate) fn fit(&self, length: f32) -> AxisScale {
-        let tight = TIGHT_SHARES.map(|label_share| Pass {
-            label_share,
-            ..Pass::shortest(LabelRoom::Tight)
-        });
-        let mut levels = [Pass::shortest(LabelRoom::Readable)]
-            .into_iter()
-            .chain(tight);
-        let words = levels.find(|&pass| self.place(pass).length <= length);
-        let words = words.unwrap_or(Pass::shortest(LabelRoom::Bare));
+    /// A placement that fills a length. Stretching everything alike moves no mark onto an arrow, but the arrows
+    /// get flatter. `None` if a label then has no room.
+    fn stretched(&self, placement: &Placement, length: f32) -> Option<Placement> {
+        if placement.length >= length || self.is_wrapped {
+            return Some(placement.clone());
+        }
+        let factor = length / placement.length;
+        let mut longer = placement.clone();
+        longer.px.iter_mut().for_each(|px| *px *= factor);
+        longer.pass.px_per_us *= f64::from(factor);
+        longer.length = length;
+        (self.faulty_labels(&longer) <= placement.faults.labels).then_some(longer)
+    }
 
-        let mut pass = self.largest_scale(length, f64::MAX, words);
-        if self.has_columns || self.place(pass).pushed > DISTORTION_MAX * length {
-            let delays = if self.has_columns {
+    /// The labels without room in the finished picture, where they choose among events that cannot move.
+    fn faulty_labels(&self, placement: &Placement) -> usize {
+        let mut xs = vec![f32::NAN; self.chart.nodes.len()];
+        for (item, &px) in self.items.iter().zip(&placement.px) {
+            item.nodes.iter().for_each(|&node| xs[node] = px);
+        }
+        // An arrow that leaves the picture has no head in it.
+        for arrow in &self.chart.arrows {
+            if xs[arrow.head].is_nan() {
+                xs[arrow.head] = xs[arrow.tail] + SLANT_PX;
+            }
+        }
+        place_among(&self.chart, xs, placement.length).faulty_labels(&self.chart)
+    }
+
+    /// The scale with the most label room for a length. It is longer if even the least room needs more.
+    pub(crate) fn fit(&self, length: f32) -> AxisScale {
+        let tight = || self.place(Pass::shortest(LabelRoom::Tight.room()), f32::MAX);
+        let placement = self
+            .fill(length)
+            .unwrap_or_else(|| self.add_time(&tight(), length));
+        self.scale_of(&placement, length)
+    }
+
+    /// The same, but a scale that is too long anyway is longer by `slack` than readable labels need.
+    pub(crate) fn fit_or_scroll(&self, length: f32, slack: f32) -> AxisScale {
+        let placement = self.fill(length).unwrap_or_else(|| {
+            let shortest = self.place(Pass::shortest(LabelRoom::Readable.room()), f32::MAX);
+            self.add_time(&shortest, shortest.length * slack)
+        });
+        self.scale_of(&placement, length)
+    }
+
+    /// `None` if the length is too short.
+    fn fill(&self, length: f32) -> Option<Placement> {
+        let to_scale = self
+            .to_scale_within(length)
+            .and_then(|it| self.stretched(&it, length));
+        to_scale.or_else(|| Some(self.add_time(&self.best_within(length)?, length)))
+    }
+
+    /// Gives the room that a placement leaves of a length to the time.
+    fn add_time(&self, shortest: &Placement, length: f32) -> Placement {
+        // Long intervals shrink, since the labels have taken much of the room.
+        let to_scale_us = self.delay_us
+            * if self.has_columns {
                 1.0
             } else {
                 TO_SCALE_DELAYS
             };
-            pass = self.largest_scale(length, delays * self.delay_us, words);
-        }
+        let is_crowded = self.has_columns || shortest.length > CROWDED_SHARE * length;
+        self.largest_scale(
+            length,
+            if is_crowded { to_scale_us } else { f64::MAX },
+            shortest,
+        )
+    }
 
-        // Give the longest wordings room only if that hardly reduces the scale. Columns are not to
-        // scale anyway, so for them any scale above 0 will do.
-        let ample = self.largest_scale(length, pass.to_scale_us, Pass::shortest(LabelRoom::Ample));
-        let scale_min = if self.has_columns {
-            0.0
-        } else {
-            AMPLE_SCALE_MIN * pass.px_per_us
-        };
-        if ample.px_per_us > scale_min && self.place(pass).pushed >= 1.0 {
-            pass = ample;
-        }
-
-        let placement = self.place(pass);
+    fn scale_of(&self, placement: &Placement, length: f32) -> AxisScale {
+        let Placement { pass, px, .. } = placement;
         AxisScale {
-            knots: self.knots(&placement.px, placement.length.max(length), pass),
-            positions: self.positions(&placement.px),
-            silences: self.silences(&placement.px),
+            knots: self.knots(px, placement.length.max(length), *pass),
+            positions: self.positions(px),
+            silences: self.silences(px),
             records: self.records.clone(),
             is_to_scale: placement.pushed < 1.0 && pass.to_scale_us == f64::MAX,
         }
@@ -495,16 +550,13 @@ impl Spacing {
     /// the axis are left out.
     fn positions(&self, px: &[f32]) -> Vec<(RecordId, f32)> {
         let has_record =
-            |item: &Item| item.id != RecordId::MAX && (item.id > 0 || item.lane.is_some());
-        let mut all: Vec<_> = self
+            |item: &Item| item.id != RecordId::MAX && (item.id > 0 || !item.nodes.is_empty());
+        let placed = self
             .items
             .iter()
             .zip(px)
-            .filter(|(item, _)| has_record(item))
-            .map(|(item, px)| (item.id, *px))
-            .collect();
-        all.dedup_by_key(|(id, _)| *id);
-        all
+            .filter(|(item, _)| has_record(item));
+        placed.map(|(item, px)| (item.id, *px)).collect()
     }
 
     /// The grey columns, given each item's position. Two become one, unless a message or a fault lies
@@ -515,9 +567,7 @@ impl Spacing {
         let mut is_adjacent = false;
         for (i, pair) in self.items.windows(2).enumerate() {
             reached = reached.max(px[i]);
-            is_adjacent &= pair[0].lane.is_some()
-                && pair[0].arrow.is_none()
-                && pair[0].kind != ItemKind::Fault;
+            is_adjacent &= !pair[0].is_news;
             if pair[1].interval == Interval::Silence && !self.has_columns {
                 let own_start = (
                     pair[0].at_us,
@@ -578,226 +628,135 @@ impl Spacing {
 
 /// The state of one pass from left to right.
 struct PassState<'a> {
-    label_gaps: &'a [bool],
-    first_tracks: &'a [usize],
-    heading_saving: f32,
-    label_room: LabelRoom,
-    label_share: f32,
-    px_per_us: f32,
-    lanes: Vec<LaneCursor>,
-    /// How far the arrows reach at the height of a label, in the gap below each lane.
-    gap_edges: Vec<f32>,
-    /// Where the next heading may start in each of their rows.
+    spacing: &'a Spacing,
+    sweep: Sweep<'a>,
+    /// For each lane, the right edge of its last mark or chip.
+    lane_edges: Vec<f32>,
+    /// For the first track of each process, the position of the last mark on any of its tracks.
+    process_px: Vec<f32>,
+    /// Where the next heading may start.
     heading_edge: f32,
-    clearance: Clearance<'a>,
+    /// The first position in the row that the items have reached, if the picture wraps.
+    row_start: f32,
     /// The positions of the items placed so far.
     px: Vec<f32>,
 }
 
 impl PassState<'_> {
-    fn label_px(&self, label: LabelNeed) -> f32 {
-        match self.label_room {
-            _ if label.is_wanting => label.px,
-            LabelRoom::Bare => 0.0,
-            LabelRoom::Tight if label.is_repeated => 0.0,
-            LabelRoom::Tight => label.px * self.label_share,
-            LabelRoom::Readable | LabelRoom::Ample => label.px,
-        }
-    }
-
-    /// How far the marks, clocks and words so far reach.
-    fn needed_length(&self) -> f32 {
-        let needs = self.lanes.iter().flat_map(|lane| {
-            // The last clock may have to move to the right of an arrow.
-            let slack = if self.label_room >= LabelRoom::Readable {
-                0.6 * (lane.clock_edges[1] - lane.edge).clamp(0.0, 50.0)
-            } else {
-                0.0
+    /// Places the items of an instant, from `due` on. Returns where it starts and ends.
+    fn place_instant(&mut self, instant: &[Item], due: f32) -> (f32, f32) {
+        // Simultaneous events line up, unless one has to follow another.
+        let first = self.px.len();
+        let is_leading = |&(position, item): &(usize, &Item)| {
+            let shares_lane = |other: &Item| {
+                let [own, other] = [item, other].map(|item| self.spacing.processes_of(item));
+                other.start < own.end && own.start < other.end
             };
-            [
-                lane.edge + 4.0,
-                lane.clock_edges[0],
-                lane.clock_edges[1] + slack,
-                lane.band_end_min(self.label_room),
-            ]
-        });
-        let labels = self.gap_edges.iter().copied();
-        needs
-            .chain(labels)
-            .chain([self.heading_edge])
-            .fold(0.0, f32::max)
-    }
-
-    /// The least position for any of an arrow's gaps that has room for a label.
-    fn least_in_gaps(&self, gaps: [usize; 2], position: impl Fn(usize) -> f32) -> f32 {
-        let usable = (gaps[0]..gaps[1]).filter(|&gap| self.label_gaps[gap]);
-        usable.map(position).reduce(f32::min).unwrap_or(0.0)
-    }
-
-    /// The leftmost position at which an item is clear of everything placed so far.
-    fn least_position(&self, item: &Item) -> f32 {
-        let mut least = if item.heading_px > 0.0 {
-            self.heading_edge.max(MARGIN_PX)
-        } else {
-            0.0
+            !item.lanes.is_empty()
+                && item.fixed_px.is_none()
+                && item.distances.iter().all(|&(earlier, _)| earlier < first)
+                && !instant[..position].iter().any(shares_lane)
         };
-        if let Some(ArrowNeed {
-            sender,
-            gaps,
-            goes_up,
-            ..
-        }) = item.arrow
-            && let Some(&sent) = self.px.get(sender)
-        {
-            least = least.max(sent + SLANT_PX);
-            // A label stands before its arrow, which only reaches a gap on part of its way.
-            let label_px = self.label_px(item.label);
-            let end_beyond = |gap: usize| {
-                let share = self.clearance.share_at_gap(gaps, goes_up, gap);
-                sent + (self.gap_edges[gap] + label_px - sent) / share
-            };
-            if label_px > 0.0 {
-                least = least.max(self.least_in_gaps(gaps, end_beyond));
+        let leading = instant
+            .iter()
+            .enumerate()
+            .take(ALIGNED_ITEMS_MAX)
+            .filter(is_leading);
+        let leading = Vec::from_iter(leading.map(|(_, item)| item));
+        let mut start = leading
+            .iter()
+            .map(|item| self.least_position(item))
+            .fold(due, f32::max);
+        if leading.len() > 1 {
+            let earliest = start;
+            for &node in leading.iter().filter_map(|item| item.nodes.first()) {
+                start = start.max(self.sweep.demand(node, earliest));
             }
         }
-        if let Some((gaps, label)) = item.sent_label
-            && self.label_px(label) > 0.0
-        {
-            let start_beyond = |gap: usize| self.gap_edges[gap] + self.label_px(label) - SLANT_PX;
-            least = least.max(self.least_in_gaps(gaps, start_beyond));
+
+        let (mut previous, mut last) = (start, f32::MIN);
+        for item in instant {
+            // An item without a mark of its own stays with the one before it.
+            let is_follower =
+                item.is_attached || (item.lanes.is_empty() && item.distances.is_empty());
+            let earliest = if is_follower { previous } else { start };
+            // Requests that are not level would seem to follow each other.
+            let is_level = leading.len() > 1
+                && item.distances.is_empty()
+                && leading.iter().any(|other| other.id == item.id);
+            previous = self.place_item(item, earliest, item.is_attached || is_level);
+            last = last.max(previous);
         }
-        if item.kind == ItemKind::StartOfFold {
-            // The column would cover the last clocks.
-            least = self
-                .lanes
-                .iter()
-                .map(|lane| lane.clock_edges[1])
-                .fold(least, f32::max);
-        }
-        let Some(track) = item.lane else {
-            return least;
-        };
-        let lane = &self.lanes[track];
-        if item.band.is_some() {
-            let clearance = if lane.band.is_solid {
-                0.0
-            } else {
-                MARK_SPACING / 2.0
-            };
-            least = least.max(lane.band_end_min(self.label_room) + clearance);
-        }
-        if item.band.is_some_and(|band| band.is_solid) {
-            least = least.max(lane.edge + WORD_PADDING);
-        }
-        if item.has_own_mark() {
+        (start, last)
+    }
+
+    /// The leftmost position at which an item is clear of the marks and headings so far.
+    fn least_position(&self, item: &Item) -> f32 {
+        let distances = item
+            .distances
+            .iter()
+            .map(|&(earlier, px)| self.px[earlier] + px);
+        let mut least = distances.fold(0.0, f32::max);
+        for lane in item.lanes.clone() {
             // The marks of one process stay in order, even on different tracks.
+            let process_px = self.process_px[self.spacing.first_tracks[lane]];
             least = least
-                .max(self.lanes[self.first_tracks[track]].process_px)
-                .max(lane.edge + item.half_width)
-                .max(lane.clock_edges[0] + item.clock_px / 2.0);
+                .max(process_px)
+                .max(self.lane_edges[lane] + item.half_width);
+        }
+        if item.heading_px > 0.0 {
+            least = least.max(self.heading_edge);
         }
         least
     }
 
-    fn ray_of(&self, item: &Item) -> Option<Ray> {
-        let arrow = item.arrow?;
-        Some(Ray {
-            start_px: *self.px.get(arrow.sender)?,
-            lanes: arrow.lanes?,
-        })
-    }
-
-    /// The leftmost position from `start` on at which an item's arrow is clear too.
-    fn clear_position(&self, item: &Item, start: f32) -> f32 {
-        let least = start.max(self.least_position(item));
-        self.ray_of(item)
-            .map_or(least, |ray| self.clearance.clear_end(ray, least))
-    }
-
-    /// Between arrows that leave to both sides, the sender's chips have to move on to where those
-    /// have left the lane.
-    fn make_room_for_chips(&mut self, item: &Item, ray: Ray, px: f32) {
-        if let Some(arrow) = item.arrow.filter(|arrow| arrow.sender_trail > 0.0) {
-            let left = self.clearance.departure(ray, px);
-            let lane = &mut self.lanes[ray.lanes[0]];
-            lane.edge = lane.edge.max(left + arrow.sender_trail);
+    /// A heading or a row of chips moves to the next row if it would straddle two.
+    fn within_row(&self, item: &Item, px: f32) -> f32 {
+        let Spacing {
+            row_px, is_wrapped, ..
+        } = *self.spacing;
+        let reach = item.heading_px.max(item.half_width + item.trail);
+        match is_wrapped && reach < row_px / 2.0 {
+            true => {
+                px.max(((px + reach) / row_px).floor() * row_px + MARGIN_PX.max(item.half_width))
+            }
+            false => px,
         }
     }
 
-    /// Commits items whose positions are fixed, and returns the rightmost position.
-    fn commit_fixed(&mut self, items: &[Item]) -> f32 {
-        let mut end = 0.0;
-        for item in items {
-            let px = item
-                .fixed_px
-                .expect("new items start an instant of their own");
-            self.commit(item, px);
-            end = px.max(end);
-        }
-        end
-    }
-
-    /// Places an item at `px`, and advances the edges of the headings, gaps and lanes that it uses.
-    fn commit(&mut self, item: &Item, px: f32) {
-        self.px.push(px);
-        if item.heading_px > 0.0 {
-            self.heading_edge = px + item.heading_px - self.heading_saving;
-        }
-        if let Some(ArrowNeed {
-            sender,
-            gaps,
-            goes_up,
-            ..
-        }) = item.arrow
+    fn place_item(&mut self, item: &Item, earliest: f32, is_pinned: bool) -> f32 {
+        // Each row draws a range of records, so no item may stay behind in the row before.
+        let earliest = earliest.max(self.row_start);
+        let mut px = self.within_row(item, earliest.max(self.least_position(item)));
+        if let Some(&node) = item
+            .nodes
+            .first()
+            .filter(|_| self.spacing.is_wrapped && item.trail > 0.0)
         {
-            let sent = self.px[sender];
-            for gap in gaps[0]..gaps[1] {
-                let share = self.clearance.share_at_gap(gaps, goes_up, gap);
-                self.gap_edges[gap] = self.gap_edges[gap].max(sent + share * (px - sent));
-            }
-        }
-        if let Some(ray) = self.ray_of(item) {
-            self.make_room_for_chips(item, ray, px);
-            // Later marks and the words of bands need their room beyond the arrow.
-            for (lane, [left, right]) in self.clearance.crossings(ray, px) {
-                if right > self.lanes[lane].edge {
-                    self.lanes[lane].add_mark(f32::midpoint(left, right), (right - left) / 2.0);
-                }
-            }
+            let pushed = self.sweep.demand(node, px);
+            px = self.within_row(item, pushed);
         }
 
-        let Some(track) = item.lane else {
-            return;
-        };
-        if item.has_own_mark() {
-            self.lanes[self.first_tracks[track]].process_px = px;
-        }
-        let lane = &mut self.lanes[track];
-        if let Some(band) = item.band {
-            lane.band = band;
-            lane.band_start = px;
-            lane.widest_gap = 0.0;
-        } else {
-            let centre = if item.is_attached {
-                lane.edge + item.half_width + (item.lead_us * self.px_per_us).min(CHIP_LEAD_MAX)
-            } else {
-                px
+        let pinned = item.fixed_px.or(is_pinned.then_some(earliest));
+        px = pinned.unwrap_or(px);
+        for (position, &node) in item.nodes.iter().enumerate() {
+            px = match position == 0 && pinned.is_none() {
+                true => self.sweep.place(node, px),
+                false => self.sweep.pin(node, px),
             };
-            lane.add_mark(centre, item.half_width);
-            let obstacle = Obstacle {
-                left: centre - item.half_width - MARK_CLEARANCE,
-                right: centre + item.half_width + MARK_CLEARANCE,
-                reach: match item.kind {
-                    ItemKind::Chip => CHIP_REACH,
-                    _ => MARK_REACH,
-                },
-            };
-            self.clearance.add(track, obstacle);
-            if item.clock_px > 0.0 {
-                let centre = centre.max(lane.clock_edges[0] + item.clock_px / 2.0);
-                lane.edge = lane.edge.max(centre + item.half_width);
-                lane.clock_edges = [lane.clock_edges[1], centre + item.clock_px / 2.0];
-            }
         }
+
+        self.px.push(px);
+        if self.spacing.is_wrapped && px > self.spacing.row_px {
+            self.row_start = px.min(px - px % self.spacing.row_px + MARGIN_PX);
+        }
+        if item.heading_px > 0.0 {
+            self.heading_edge = px + item.heading_px;
+        }
+        for lane in item.lanes.clone().filter(|_| !item.is_attached) {
+            self.process_px[self.spacing.first_tracks[lane]] = px;
+            self.lane_edges[lane] = px + item.half_width + item.trail;
+        }
+        px
     }
 }

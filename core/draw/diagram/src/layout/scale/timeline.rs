@@ -4,11 +4,12 @@
 //! length of the run. The time after the last item is the *tail*. It shows the latest heartbeats,
 //! and shrinks to an ordinary gap when something happens.
 
-use super::items::{Collector, Interval, Item};
+use super::items::{self, Interval, Item};
 use super::spacing::MARGIN_PX;
 use super::{AxisScale, Knot, Spacing};
-use crate::layout::axis::axis_length;
-use crate::layout::framing::Framing;
+use crate::layout::axis::{Draft, axis_length};
+use crate::layout::framing::{Framing, laptop_height};
+use crate::layout::placement::Room;
 use crate::layout::view::DiagramView;
 use crate::select::selection::Background;
 use crate::select::source::Source;
@@ -34,6 +35,12 @@ const LEAD_PX: f32 = 18.0;
 /// A live run grows by this share of the visible axis at once. In between, the picture stands
 /// still, so it is easy to read and to click, and only its end is painted again.
 const STRIDE_SHARE: f32 = 0.12;
+/// A timeline scrolls, so its labels may take some room. A slow arrow is not worth a long detour.
+const ROOM: Room = Room {
+    push_price: 2.5,
+    push_max: 140.0,
+    straightening_max: 0.0,
+};
 
 /// What stands above the lanes where a step begins.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -177,19 +184,18 @@ impl Timeline {
         let records = self.context_start().clamp(selected.start, selected.end)..selected.end;
         self.placed.records = view.selection.records.clone();
         let drawing = view.drawing_of(source, records, usize::MAX);
-        let (mut collector, first_bands) = Collector::collect(&drawing, view);
-        let old_count = self.fix_old_items(&mut collector.items);
-
-        let items = &mut collector.items;
+        let draft = Draft::new(source, view, drawing, laptop_height(source, view));
+        let mut items = items::collect(&draft, view);
+        let old_count = self.fix_old_items(&mut items);
         for i in old_count..items.len() {
             let wait_us = items[i].at_us.saturating_sub(items[i - 1].at_us);
             let px = Density::at(source.times(), items[i].id).gap_px(wait_us as f64) as f32;
             items[i].interval = Interval::Elastic { px, stretch: 0.0 };
         }
-        collector.link_arrows();
 
-        let (placed, length) = Spacing::of_items(collector, first_bands).place_readably();
-        for (item, px) in &placed[old_count..] {
+        let spacing = Spacing::of_items(draft, items);
+        let (positions, length) = spacing.place_closely(ROOM);
+        for (item, px) in spacing.items.iter().zip(&positions).skip(old_count) {
             if self.placed.px_of_record(item.id).is_none() {
                 self.placed.positions.push((item.id, *px));
             }

@@ -2,7 +2,7 @@
 
 use super::{Drawing, Transmission};
 use crate::index::causes::trigger_of;
-use crate::index::message_kinds::{LINK_LAYER, kind_of_message};
+use crate::index::message_kinds::LINK_LAYER;
 use crate::index::{Arrow, arrow_ending_at};
 use lightcone_base::sort::set_of;
 use lightcone_trace::hints::{BandShape, Hue, MessageHint, Stroke};
@@ -102,20 +102,10 @@ impl Drawing<'_> {
         self.index.delayed().contains(&(message, copy))
     }
 
-    /// Labels of one kind get the same wording. `link` says that the arrow is a link-layer frame.
-    pub(crate) fn kind_of_arrow(&self, message: MessageId, link: bool) -> &'static str {
-        kind_of_message(self.run, Some(message), link || message == NONE)
-    }
-
     /// Why a message is lost. `None` if it is received.
     pub(crate) fn loss_of(&self, drawn: &Transmission) -> Option<DropReason> {
         let end = self.trace.record(drawn.arrow.end);
         (end.kind == RecordKind::Drop).then(|| drop_reason(end))
-    }
-
-    /// Whether an arrow's start sends no other message.
-    pub(crate) fn is_unicast(&self, drawn: &Transmission) -> bool {
-        self.trace.record(drawn.start).sent_messages().len() == 1
     }
 
     /// Whether a send reacts to a message.

@@ -23,6 +23,7 @@ pub(crate) struct Flight {
 }
 
 /// Where the cursor is, and what is in transit there.
+#[derive(Default)]
 pub(crate) struct Moment {
     /// The number of records that have happened, and the last of them.
     pub(crate) position: RecordId,

@@ -1,7 +1,6 @@
 //! The words of a drawing's arrows, and the remarks that explain it.
 
 use super::{Drawing, Mark, Transmission};
-use crate::index::Arrow;
 use crate::index::message_kinds::label_wordings;
 use crate::select::values::Values;
 use lightcone_trace::hints::{MessageHint, RunHints};
@@ -14,35 +13,30 @@ const ENTRIES_NAMED_MAX: usize = 4;
 const LETTERS_EXPLAINED_MAX: usize = 8;
 
 impl Drawing<'_> {
-    /// The label of one copy of a message, longest wording first.
-    pub(crate) fn message_wordings(
+    /// The label of one copy of a message. It may be empty.
+    pub(crate) fn message_label(
         &self,
         message: MessageId,
         copy: u16,
         hint: &MessageHint,
-    ) -> Vec<String> {
-        let mut wordings = self.original_wordings(message, copy, hint);
+    ) -> String {
+        self.choose_label(self.original_wordings(message, copy, hint))
+    }
+
+    fn choose_label(&self, mut wordings: Vec<String>) -> String {
         self.words.reword_wordings(&mut wordings);
-        wordings
+        self.selection.wording.of_message(wordings)
     }
 
     fn original_wordings(&self, message: MessageId, copy: u16, hint: &MessageHint) -> Vec<String> {
         let wordings = label_wordings(self.run, self.index, message, copy, hint);
         let value = self.value_on(message).filter(|_| copy <= 1);
-        // No shorter wording remains, or a layout would choose it rather than make room.
+        // No shorter wording remains, since a step rests on the value.
         match (value, wordings.last()) {
             (Some(value), Some(shortest)) => vec![format!("{shortest} ({value})")],
             (Some(value), None) => vec![value.into()],
             (None, _) => wordings,
         }
-    }
-
-    /// `None` unless an arrow has a value, and a label besides.
-    pub(crate) fn label_without_value(&self, drawn: &Transmission) -> Option<String> {
-        let Arrow { message, copy, .. } = drawn.arrow;
-        self.value_on(message)?;
-        let shortest = label_wordings(self.run, self.index, message, copy, &drawn.hint).pop()?;
-        Some(self.words.apply(&shortest))
     }
 
     pub(crate) fn value_on(&self, message: MessageId) -> Option<&str> {
@@ -61,10 +55,10 @@ impl Drawing<'_> {
     }
 
     /// The same for an arrow, which may be a link-layer frame or start at a retransmission.
-    pub(crate) fn wordings_of(&self, drawn: &Transmission) -> Vec<String> {
+    pub(crate) fn label_of(&self, drawn: &Transmission) -> String {
         let arrow = drawn.arrow;
         if arrow.link {
-            return Vec::new();
+            return String::new();
         }
         let mut wordings = self.original_wordings(arrow.message, arrow.copy, &drawn.hint);
         if let Some(shortest) = wordings.last()
@@ -72,26 +66,13 @@ impl Drawing<'_> {
         {
             wordings = vec![format!("{shortest} resent"), "resent".into()];
         }
-        self.words.reword_wordings(&mut wordings);
-        wordings
+        self.choose_label(wordings)
     }
 
     /// The label of an arrow that has none where a box at one of its ends says what it carries.
-    pub(crate) fn label_without_box(&self, drawn: &Transmission) -> Vec<String> {
-        let label = self.run.display_message_label(drawn.arrow.message);
-        vec![self.words.label(&label)]
-    }
-
-    /// The wording of an arrow that is worth its room, in the user's words.
-    pub(crate) fn usual_wording(&self, drawn: &Transmission) -> Option<String> {
-        let original = match &drawn.hint.wordings {
-            _ if self.value_on(drawn.arrow.message).is_some() => {
-                return self.wordings_of(drawn).pop();
-            }
-            Some(wordings) => wordings.get(wordings.len() / 2)?.clone(),
-            None => self.run.display_message_label(drawn.arrow.message),
-        };
-        Some(self.words.apply(&original))
+    pub(crate) fn label_without_box(&self, drawn: &Transmission) -> String {
+        self.words
+            .label(&self.run.display_message_label(drawn.arrow.message))
     }
 
     /// What the lab calls its chips, strokes and bands.

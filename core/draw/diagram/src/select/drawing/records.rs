@@ -1,7 +1,6 @@
 //! What a layout may know about single records, and about those without a mark.
 
 use super::{Drawing, Mark};
-use crate::index::bands::{merge_idle_bands, merge_similar_bands};
 use crate::index::{BandStart, has_mark};
 use crate::select::times::Times;
 use lightcone_trace::hints::{BandShape, CutHint};
@@ -55,21 +54,12 @@ impl<'a> Drawing<'a> {
     }
 
     /// The changes of a lane's band. The first may lie before the drawing's records.
-    pub(crate) fn bands(&self, lane: usize) -> &[BandStart] {
+    pub(super) fn bands(&self, lane: usize) -> &[BandStart] {
         self.bands_among(lane, &self.records)
     }
 
     pub(super) fn bands_among(&self, lane: usize, records: &Range<RecordId>) -> &[BandStart] {
         self.lanes.all[lane].bands(self.index, records)
-    }
-
-    /// The same without the changes between idle states that look alike, or between any such states if
-    /// the figure `is_dense`.
-    pub(crate) fn merged_bands(&self, lane: usize, is_dense: bool) -> Vec<BandStart> {
-        match is_dense {
-            true => merge_similar_bands(self.bands(lane), |band| band.shape != BandShape::Solid),
-            false => merge_idle_bands(self.bands(lane)),
-        }
     }
 
     /// Whether a lane's bands are the boxes of transactions.

@@ -308,16 +308,15 @@ impl<'a> Told<'a> {
             _ => None,
         };
         let label = hint.map(|hint| label_wordings(self.run, self.index, main, 1, hint));
-        let (kind, wordings) = match (name, label) {
-            (Some(name), _) => ("", vec![name.into()]),
-            (None, Some(label)) if !label.is_empty() => (self.run.message_kind(main), label),
-            (None, _) => ("", vec![self.run.display_message_label(main)]),
+        let wordings = match (name, label) {
+            (Some(name), _) => vec![name.into()],
+            (None, Some(label)) if !label.is_empty() => label,
+            (None, _) => vec![self.run.display_message_label(main)],
         };
         Bar {
             members: self.members_of(round),
             hue: hue.unwrap_or(Hue::Grey),
             wordings,
-            kind,
             episode: round.episode,
             receives: round.receives.clone(),
         }

@@ -3,7 +3,7 @@
 use crate::scene::geometry::Orientation;
 use crate::scene::geometry::{centre, direction, distance, lerp};
 use crate::scene::{Point, Rect};
-use std::ops::RangeInclusive;
+use std::ops::Range;
 
 /// The length of a bucket along the time axis: a few marks or lines of text.
 const BUCKET_PX: f32 = 32.0;
@@ -18,7 +18,7 @@ pub struct Footprint {
     pub(crate) along: Point,
     /// Half its width and height.
     pub(crate) half: Point,
-    is_disc: bool,
+    pub(super) is_disc: bool,
 }
 
 fn dot(a: Point, b: Point) -> f32 {
@@ -60,19 +60,31 @@ impl Footprint {
         }
     }
 
+    /// An upright rectangle or a disc with its axes swapped.
+    pub(crate) fn transposed(self) -> Footprint {
+        Footprint {
+            centre: (self.centre.1, self.centre.0),
+            half: (self.half.1, self.half.0),
+            ..self
+        }
+    }
+
+    pub(crate) fn moved(self, dx: f32, dy: f32) -> Footprint {
+        Footprint {
+            centre: (self.centre.0 + dx, self.centre.1 + dy),
+            ..self
+        }
+    }
+
     fn across(&self) -> Point {
         (-self.along.1, self.along.0)
     }
 
-    /// How far it extends from its centre in a direction.
-    fn reach(&self, axis: Point) -> f32 {
-        self.half.0 * dot(self.along, axis).abs() + self.half.1 * dot(self.across(), axis).abs()
-    }
-
     /// The smallest upright rectangle around it.
     pub(crate) fn bounds(&self) -> Rect {
-        let width = 2.0 * self.reach((1.0, 0.0));
-        let height = 2.0 * self.reach((0.0, 1.0));
+        let (cos, sin) = (self.along.0.abs(), self.along.1.abs());
+        let width = 2.0 * (self.half.0 * cos + self.half.1 * sin);
+        let height = 2.0 * (self.half.0 * sin + self.half.1 * cos);
         Rect::around(self.centre, width, height)
     }
 
@@ -99,9 +111,15 @@ impl Footprint {
             other.centre.0 - self.centre.0,
             other.centre.1 - self.centre.1,
         );
-        [self.along, self.across(), other.along, other.across()]
-            .into_iter()
-            .all(|axis| dot(offset, axis).abs() < self.reach(axis) + other.reach(axis))
+        let (cos, sin) = (
+            dot(self.along, other.along).abs(),
+            dot(self.along, other.across()).abs(),
+        );
+        let (own, others) = (self.half, other.half);
+        dot(offset, self.along).abs() < own.0 + others.0 * cos + others.1 * sin
+            && dot(offset, self.across()).abs() < own.1 + others.0 * sin + others.1 * cos
+            && dot(offset, other.along).abs() < others.0 + own.0 * cos + own.1 * sin
+            && dot(offset, other.across()).abs() < others.1 + own.0 * sin + own.1 * cos
     }
 }
 
@@ -110,7 +128,7 @@ struct Entry<T> {
     footprint: Footprint,
     /// Comparing these is much cheaper, and rules out most entries.
     bounds: Rect,
-    first_bucket: usize,
+    buckets: Range<usize>,
     value: T,
 }
 
@@ -119,6 +137,7 @@ pub struct FootprintIndex<T> {
     orientation: Orientation,
     entries: Vec<Entry<T>>,
     buckets: Vec<Vec<usize>>,
+    last_bucket: usize,
 }
 
 impl<T: Copy> FootprintIndex<T> {
@@ -127,32 +146,53 @@ impl<T: Copy> FootprintIndex<T> {
             orientation,
             entries: Vec::new(),
             buckets: Vec::new(),
+            last_bucket: BUCKETS_MAX,
         }
     }
 
-    fn buckets_of(&self, footprint: &Footprint) -> RangeInclusive<usize> {
-        let axis = match self.orientation {
-            Orientation::Right => (1.0, 0.0),
-            Orientation::Down => (0.0, 1.0),
+    /// Lets all that lies beyond a position share one bucket. An arrow may end far outside the view.
+    pub(crate) fn ending_at(self, end: f32) -> FootprintIndex<T> {
+        FootprintIndex {
+            last_bucket: ((end / BUCKET_PX) as usize).min(BUCKETS_MAX),
+            ..self
+        }
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    /// Removes the latest entries.
+    pub(crate) fn truncate(&mut self, len: usize) {
+        for entry in self.entries.drain(len..) {
+            for bucket in entry.buckets {
+                self.buckets[bucket].pop();
+            }
+        }
+    }
+
+    fn buckets_of(&self, bounds: &Rect) -> Range<usize> {
+        let (start, end) = match self.orientation {
+            Orientation::Right => (bounds.x, bounds.right()),
+            Orientation::Down => (bounds.y, bounds.bottom()),
         };
-        let middle = dot(footprint.centre, axis);
-        let reach = footprint.reach(axis);
-        let bucket = |at: f32| ((at / BUCKET_PX) as usize).min(BUCKETS_MAX);
-        bucket(middle - reach)..=bucket(middle + reach)
+        let bucket = |at: f32| ((at / BUCKET_PX) as usize).min(self.last_bucket);
+        bucket(start)..bucket(end) + 1
     }
 
     pub fn insert(&mut self, footprint: Footprint, value: T) {
-        let buckets = self.buckets_of(&footprint);
-        if self.buckets.len() <= *buckets.end() {
-            self.buckets.resize(buckets.end() + 1, Vec::new());
+        let bounds = footprint.bounds();
+        let buckets = self.buckets_of(&bounds);
+        if self.buckets.len() < buckets.end {
+            self.buckets.resize(buckets.end, Vec::new());
         }
         for bucket in buckets.clone() {
             self.buckets[bucket].push(self.entries.len());
         }
         self.entries.push(Entry {
             footprint,
-            bounds: footprint.bounds(),
-            first_bucket: *buckets.start(),
+            bounds,
+            buckets,
             value,
         });
     }
@@ -171,15 +211,14 @@ impl<T: Copy> FootprintIndex<T> {
         footprint: &Footprint,
         mut is_wanted: impl FnMut(&Footprint, T) -> bool,
     ) -> bool {
-        let buckets = self.buckets_of(footprint);
-        let start = *buckets.start();
         let bounds = footprint.bounds();
-        for bucket in buckets.take_while(|bucket| *bucket < self.buckets.len()) {
+        let Range { start, end } = self.buckets_of(&bounds);
+        for bucket in start..end.min(self.buckets.len()) {
             for &entry in &self.buckets[bucket] {
                 let entry = &self.entries[entry];
                 // An entry counts in the first bucket that it shares with the footprint.
                 if entry.bounds.overlaps(&bounds)
-                    && bucket == start.max(entry.first_bucket)
+                    && bucket == start.max(entry.buckets.start)
                     && entry.footprint.overlaps(footprint)
                     && is_wanted(&entry.footprint, entry.value)
                 {
