@@ -40,13 +40,13 @@ impl LogRow<'_> {
                 // A single letter would say nothing. The longest of the others that fits is written.
                 let is_letter =
                     |word: &&String| word.len() == 1 && word.starts_with(char::is_alphabetic);
-                let words = band.wordings.iter().filter(|word| !is_letter(word));
+                let mut words = band.wordings.iter().filter(|word| !is_letter(word));
                 let fits =
                     |word: &&String| Font::PLAIN.bold().width(word) + WORD_ROOM_PX <= to - from;
                 let word = words
                     .clone()
                     .find(fits)
-                    .or(words.last())
+                    .or(words.next_back())
                     .or(band.wordings.last());
                 let hint = BandHint {
                     hue: hue(band.tone),
