@@ -8,6 +8,7 @@ use crate::select::selection::Background;
 use crate::select::source::Source;
 use crate::select::times::Axis;
 use crate::select::wording::Wording;
+use lightcone_spec::ClockLabels;
 use std::rc::Rc;
 
 /// A run that has to scroll gets this much more than the length that its words need, which leaves
@@ -16,7 +17,11 @@ const SCROLLING_SLACK: f32 = 1.2;
 /// A run that needs at most this share of the axis would leave most of the rows' room empty.
 const SHORT_SHARE_MAX: f32 = 0.6;
 /// What each wording loses, in stray labels.
-const WORDING_LOSSES: [f32; Wording::ALL.len()] = [0.0, 0.5, 1.5, 3.5, 7.0];
+const WORDING_LOSSES: [f32; Wording::PLANNED.len()] = [0.0, 0.5, 1.5, 3.5, 7.0];
+/// What a phone's shorter words lose, in labels that are left out.
+const NARROW_LOSS: usize = 1;
+/// A narrower screen is a phone's.
+const PHONE_WIDTH_MAX: f32 = 560.0;
 /// The height of the diagram in a window of 1366×650.
 const LAPTOP_HEIGHT_PX: f32 = 282.0;
 
@@ -34,6 +39,9 @@ impl Framing {
     pub fn apply(&self, view: &mut DiagramView) {
         view.scale.clone_from(&self.scale);
         view.selection.background = self.background;
+        if let Some(wording) = self.scale.as_ref().and_then(|scale| scale.squeezed_for) {
+            view.selection.wording = wording;
+        }
     }
 }
 
@@ -42,7 +50,7 @@ impl Framing {
 pub(crate) fn wording_for_one_row(source: Source, mut view: DiagramView) -> Option<Wording> {
     let mut best: Option<(f32, Wording)> = None;
     let mut previous_px = f32::MAX;
-    for (wording, loss) in Wording::ALL.into_iter().zip(WORDING_LOSSES) {
+    for (wording, loss) in Wording::PLANNED.into_iter().zip(WORDING_LOSSES) {
         if best.is_some_and(|(price, _)| price <= loss) {
             break;
         }
@@ -102,19 +110,52 @@ impl<'a> Row<'a> {
         is_clean.then_some((faults.strays + 3 * faults.labels) as f32)
     }
 
-    pub(crate) fn into_framing(self) -> Framing {
+    /// It scrolls if the run has no room.
+    pub(crate) fn framing(&self) -> Framing {
+        let has_scale = self.view.axis == Axis::Story;
+        self.with_scale(
+            has_scale.then(|| self.spacing.fit_or_scroll(self.axis_px, SCROLLING_SLACK)),
+        )
+    }
+
+    /// The whole run on a phone, with shorter words or without a few of them. If it scrolled, the end of a
+    /// short run would be all that its reader sees. A clock is never given up for that.
+    pub(crate) fn squeezed(&self, source: Source) -> Option<Framing> {
+        let DiagramView {
+            selection,
+            width,
+            axis,
+            ..
+        } = self.view;
+        let is_plain = *axis == Axis::Story && selection.labels == ClockLabels::None;
+        if *width > PHONE_WIDTH_MAX || !is_plain || self.fits() {
+            return None;
+        }
+        let squeeze = |(wording, loss): (Wording, usize)| {
+            let mut view = self.view.clone();
+            view.selection.wording = wording;
+            let (omissions, mut scale) = Row::new(source, &view).spacing.squeeze(self.axis_px)?;
+            scale.squeezed_for = Some(wording);
+            Some((omissions + loss, scale))
+        };
+        let wordings = [(selection.wording, 0), (Wording::Narrow, NARROW_LOSS)];
+        let (_, scale) = wordings
+            .into_iter()
+            .filter_map(squeeze)
+            .min_by_key(|(price, _)| *price)?;
+        Some(self.with_scale(Some(scale)))
+    }
+
+    fn with_scale(&self, mut scale: Option<AxisScale>) -> Framing {
+        // The run may grow while this framing is in use, so let the scale cover later records too.
+        if let Some(scale) = &mut scale {
+            scale.records.end = self.view.selection.records.end;
+        }
         Framing {
             axis_px: self.axis_px.into(),
             background: Background::Read,
-            scale: (self.view.axis == Axis::Story).then(|| Rc::new(self.into_scale())),
+            scale: scale.map(Rc::new),
         }
-    }
-
-    fn into_scale(self) -> AxisScale {
-        let mut scale = self.spacing.fit_or_scroll(self.axis_px, SCROLLING_SLACK);
-        // The run may grow while this framing is in use, so let the scale cover later records too.
-        scale.records.end = self.view.selection.records.end;
-        scale
     }
 }
 

@@ -10,6 +10,7 @@ pub(crate) use spacing::{LabelRoom, Spacing};
 pub use timeline::{StepHeading, Timeline};
 
 use crate::select::drawing::Drawing;
+use crate::select::wording::Wording;
 use lightcone_base::sort::sort_by_key;
 use lightcone_trace::RecordId;
 use std::ops::Range;
@@ -43,6 +44,8 @@ pub struct AxisScale {
     pub(crate) records: Range<RecordId>,
     /// Whether equal distances outside the grey columns are equal times.
     pub(crate) is_to_scale: bool,
+    /// The wording that it is made for, if it has so little room that a label may be left out.
+    pub(crate) squeezed_for: Option<Wording>,
 }
 
 /// Follows the line through the knots, which `input` and `output` give coordinates. Beyond the ends
@@ -73,6 +76,7 @@ impl AxisScale {
             silences: Vec::new(),
             records: 0..0,
             is_to_scale: false,
+            squeezed_for: None,
         }
     }
 

@@ -85,14 +85,18 @@ impl RunFigure {
 impl Framing {
     /// Frames a run that has been simulated to its end. It scrolls if it has no room in the view.
     pub fn of(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Framing {
-        Row::new(Source::new(run, index), view).into_framing()
+        let source = Source::new(run, index);
+        let row = Row::new(source, view);
+        row.squeezed(source).unwrap_or_else(|| row.framing())
     }
 
     /// Like [`Framing::of`], if the run is readable at the view's size. Otherwise it needs a
     /// [`Timeline`].
     pub fn fit(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Option<Framing> {
-        let row = (!view.selection.is_tangled).then(|| Row::new(Source::new(run, index), view))?;
-        row.fits().then(|| row.into_framing())
+        let source = Source::new(run, index);
+        let row = (!view.selection.is_tangled).then(|| Row::new(source, view))?;
+        let whole = row.fits().then(|| row.framing());
+        whole.or_else(|| row.squeezed(source))
     }
 }
 

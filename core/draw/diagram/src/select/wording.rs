@@ -2,7 +2,7 @@
 
 use lightcone_trace::hints::{BandHint, Hue};
 
-/// How briefly a run's messages and states are named. Every size gets the same words.
+/// How briefly a run's messages and states are named. Every size but a phone's gets the same words.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Wording {
     Full,
@@ -14,10 +14,13 @@ pub enum Wording {
     /// A message with two wordings has its second too.
     Short,
     Shortest,
+    /// For a phone, which has room for a state's word beside its band, but not for long words between arrows.
+    Narrow,
 }
 
 impl Wording {
-    pub(crate) const ALL: [Wording; 5] = [
+    /// Those among which the planner chooses.
+    pub(crate) const PLANNED: [Wording; 5] = [
         Wording::Full,
         Wording::Usual,
         Wording::Brief,
@@ -33,7 +36,7 @@ impl Wording {
         wordings.swap_remove(match self {
             Wording::Full => 0,
             Wording::Usual | Wording::Brief => last / 2,
-            Wording::Short => last.div_ceil(2),
+            Wording::Short | Wording::Narrow => last.div_ceil(2),
             Wording::Shortest => last,
         })
     }
@@ -51,7 +54,8 @@ impl Wording {
             && longest.contains(char::is_numeric)
             && longest.starts_with(char::is_alphabetic);
         match self {
-            Wording::Full | Wording::Usual => longest,
+            Wording::Narrow if has_number || band.hue == Hue::Grey => shortest,
+            Wording::Full | Wording::Usual | Wording::Narrow => longest,
             Wording::Brief | Wording::Short if has_number => longest,
             Wording::Brief | Wording::Short | Wording::Shortest => shortest,
         }

@@ -47,7 +47,11 @@ impl RunRow<'_> {
         let mut sketch = Sketch::new(&self.painter, &has_bands);
         let has_room = self.projection.scale.is_some() && !self.view.is_timeline();
         let is_still = self.view.cursor.now_us.is_none() || self.times.is_only_order();
-        sketch.chart.may_omit = !has_room && !self.is_draft;
+        let is_squeezed = self
+            .projection
+            .scale
+            .is_some_and(|scale| scale.squeezed_for.is_some());
+        sketch.chart.may_omit = (!has_room || is_squeezed) && !self.is_draft;
         sketch.is_wrapped = self.view.rows > 1;
         sketch.chart.is_live = self.view.is_timeline();
         // A live run is laid out for each frame, and its arrows would bend back and forth.

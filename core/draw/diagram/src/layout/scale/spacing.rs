@@ -35,6 +35,11 @@ const SCALE_WORTH: f32 = 2.0;
 /// The search for the scale ends after so many passes, or with one that leaves this share of the length.
 const PASSES_MAX: usize = 3;
 const SLACK_SHARE: f32 = 0.1;
+/// The longest pushes that a squeezed axis tries.
+const SQUEEZED_PUSHES: [f32; 4] = [46.0, 23.0, 9.0, 0.0];
+/// The most labels that it leaves out, and for how many an arrow through a mark counts.
+const SQUEEZED_OMISSIONS_MAX: usize = 6;
+const COLLISION_OMISSIONS: usize = 3;
 /// Only this many items of an instant decide where it starts.
 const ALIGNED_ITEMS_MAX: usize = 16;
 /// The margin on each side of a grey column.
@@ -510,6 +515,26 @@ impl Spacing {
         self.scale_of(&placement, length)
     }
 
+    /// A scale within a length that is too short for the labels, with the number that then find no room.
+    /// `None` if those are more than a few.
+    pub(crate) fn squeeze(mut self, length: f32) -> Option<(usize, AxisScale)> {
+        (self.chart.may_omit, self.chart.area.w) = (true, length);
+        let placements = SQUEEZED_PUSHES.into_iter().filter_map(|push_max| {
+            let room = Room {
+                push_max,
+                ..LabelRoom::Tight.room()
+            };
+            let shortest = self.place(Pass::shortest(room), length);
+            let whole = (shortest.length <= length).then(|| self.add_time(&shortest, length))?;
+            Some((
+                COLLISION_OMISSIONS * whole.faults.collisions + self.faulty_labels(&whole),
+                whole,
+            ))
+        });
+        let (omissions, best) = placements.min_by_key(|(omissions, _)| *omissions)?;
+        (omissions <= SQUEEZED_OMISSIONS_MAX).then(|| (omissions, self.scale_of(&best, length)))
+    }
+
     /// `None` if the length is too short.
     fn fill(&self, length: f32) -> Option<Placement> {
         let to_scale = self
@@ -543,6 +568,7 @@ impl Spacing {
             silences: self.silences(px),
             records: self.records.clone(),
             is_to_scale: placement.pushed < 1.0 && pass.to_scale_us == f64::MAX,
+            squeezed_for: None,
         }
     }
 

@@ -109,6 +109,7 @@ impl Default for Timeline {
                 silences: Vec::new(),
                 records: 0..RecordId::MAX,
                 is_to_scale: false,
+                squeezed_for: None,
             },
             record_count: 0,
             needed_px: 0.0,
