@@ -34,10 +34,13 @@ test('the rows scroll below their names, and their sentences lead to the steps',
   await expect(steps.first()).toHaveAttribute('aria-current', 'step');
   await expect.poll(() => shownMs(page)).toBeLessThan(600);
   // The picture has scrolled with the sentences.
-  const [vote] = await records(page, 'receive');
+  // The first election is a folded row, so its messages have no marks. Later ones follow below it.
+  const receives = await records(page, 'receive');
   const row = (await steps.first().boundingBox())!;
-  await expect.poll(async () => (await place(page, vote!.id)).y).toBeGreaterThan(row.y);
-  expect((await place(page, vote!.id)).y).toBeLessThan(row.y + row.height);
+  const firstMarkY = () =>
+    page.evaluate((ids) => ids.map((id) => window.lightcone.locate(id)).find((at) => at !== null)?.y, receives.map(({ id }) => id));
+  await expect.poll(firstMarkY).toBeGreaterThan(row.y);
+  expect(await firstMarkY()).toBeLessThan(row.y + 300);
 });
 
 test('an event of the rows is explained, an action adds a row, and the title can be edited', async ({ page }) => {

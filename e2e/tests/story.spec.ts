@@ -39,7 +39,11 @@ test("a key and a check box show every event, the note shows one kind, and a cli
   await expect.poll(() => located(page, boots[0]!.id)).not.toBeNull();
   expect(await lanes()).toBe(1);
   await page.mouse.click((await page.locator('#diagram').boundingBox())!.x + 30, (await located(page, boots[0]!.id))!.y);
-  await expect.poll(lanes).toBe(3);
+  // The servers' own messages make the run scroll, so their starts may be out of view.
+  const ofServers = (await trace(page)).filter((r) => boots.some(({ node }) => node === r.node)).slice(0, 100);
+  const heights = () =>
+    page.evaluate((ids) => ids.flatMap((id) => window.lightcone.locate(id)?.y ?? []), ofServers.map(({ id }) => id));
+  await expect.poll(async () => new Set(await heights()).size).toBe(3);
   await expect.poll(() => page.evaluate(() => location.hash)).toContain('&g=1');
 });
 

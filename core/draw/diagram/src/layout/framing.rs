@@ -8,7 +8,6 @@ use crate::select::selection::Background;
 use crate::select::source::Source;
 use crate::select::times::Axis;
 use crate::select::wording::Wording;
-use lightcone_spec::ClockLabels;
 use std::rc::Rc;
 
 /// A run that has to scroll gets this much more than the length that its words need, which leaves
@@ -119,7 +118,7 @@ impl<'a> Row<'a> {
     }
 
     /// The whole run on a phone, with shorter words or without a few of them. If it scrolled, the end of a
-    /// short run would be all that its reader sees. A clock is never given up for that.
+    /// short run would be all that its reader sees.
     pub(crate) fn squeezed(&self, source: Source) -> Option<Framing> {
         let DiagramView {
             selection,
@@ -127,8 +126,7 @@ impl<'a> Row<'a> {
             axis,
             ..
         } = self.view;
-        let is_plain = *axis == Axis::Story && selection.labels == ClockLabels::None;
-        if *width > PHONE_WIDTH_MAX || !is_plain || self.fits() {
+        if *width > PHONE_WIDTH_MAX || *axis != Axis::Story || self.fits() {
             return None;
         }
         let squeeze = |(wording, loss): (Wording, usize)| {
