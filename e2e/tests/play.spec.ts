@@ -96,12 +96,12 @@ test('the speed menu steps by event, and Space after a click plays instead of re
 test('the slider seeks to any time, and shortcuts work while it has focus', { tag: '@phone' }, async ({ page }) => {
   await still(page);
   const slider = page.getByRole('slider', { name: 'Time' });
-  await dragSlider(page, slider, 0.8);
+  await dragSlider(page, slider, 0.83);
   await expect.poll(() => shownMs(page)).toBeGreaterThan(120);
   expect(await shownMs(page)).toBeLessThan(150);
   await frames(page);
   const [events, before, line] = [await eventCount(page), await picture(page), await nowX(page)];
-  await dragSlider(page, slider, 0.25);
+  await dragSlider(page, slider, 0.29);
   await expect.poll(() => shownMs(page)).toBeLessThan(55);
   expect(await shownMs(page)).toBeGreaterThan(35);
   await frames(page);
