@@ -35,8 +35,8 @@ fn an_upgrade_is_requested_before_it_loses_the_race() {
         &[
             "C2 wants to write x = 2. C2 issues a BusUpgr.",
             "C2's BusUpgr becomes a BusRdX.",
-            "C1 writes x = 1: a hit.",
-            "C2 writes x = 2: a miss.",
+            "C1 writes x = 1 (a hit).",
+            "C2 writes x = 2 (a miss).",
         ],
     );
 }
@@ -69,15 +69,12 @@ fn expected_words(line: &Value) -> Option<Vec<String>> {
             vec![
                 format!("{node} {}s", text("access")),
                 text("key"),
-                format!("{}: a {result}.", value.unwrap_or_default()),
+                format!("{} (a {result})", value.unwrap_or_default()),
             ]
         }
         "state" if data["bus"] == "BusRd" || data["bus"] == "BusRdX" => {
-            let source = data["from"].as_str().unwrap_or("memory");
-            vec![
-                format!("{}'s {} ", text("by"), text("bus")),
-                format!("{} from {source}", text("line")),
-            ]
+            let source = data["from"].as_str().unwrap_or("Memory");
+            vec![format!("{source} supplies "), text("line")]
         }
         "state" => match data["why"].as_str()? {
             "start" | "crash" => return None,

@@ -250,14 +250,18 @@ impl Episodes {
                 was_grant == Some(is_grant)
             }
             Some(Message::Answer { answer, .. }) => {
-                let is_read = matches!(
-                    cx.history.message(trace.record(record.cause)),
-                    Some(Message::Snoop {
-                        transaction: Transaction::BusRd | Transaction::Rescue,
-                        ..
-                    })
-                );
-                if broken.no_invalidate && !is_read && answer.previous_state.is_valid() {
+                let snooped = match cx.history.message(trace.record(record.cause)) {
+                    Some(Message::Snoop { transaction, .. }) => Some(*transaction),
+                    _ => None,
+                };
+                let is_read = matches!(snooped, Some(Transaction::BusRd | Transaction::Rescue));
+                // Only a stale upgrade can reach a cache that has the only copy.
+                let is_stale_upgrade = broken.stale_upgrade
+                    && snooped == Some(Transaction::BusUpgr)
+                    && matches!(answer.previous_state, LineState::M | LineState::E);
+                if is_stale_upgrade
+                    || (broken.no_invalidate && !is_read && answer.previous_state.is_valid())
+                {
                     self.tell(episode, id, Fact::KeptCopy(record.node), log);
                 }
                 if broken.no_flush && answer.previous_state.is_dirty() {

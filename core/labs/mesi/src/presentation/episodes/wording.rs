@@ -112,6 +112,7 @@ pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress)
         }
         None => ("Rescue".into(), String::new(), String::new()),
     };
+    let uses_bus = progress.facts.iter().any(|(_, fact)| *fact == Fact::Issued);
     let mut clauses = Vec::new();
     for &(id, fact) in &progress.facts {
         let record = trace.record(id);
@@ -169,7 +170,7 @@ pub(super) fn describe_access(cx: &Cx<'_>, first: RecordId, progress: &Progress)
                 sharing_remark(id, "false", &reason)
             }
             Fact::Noted => {
-                clauses.extend(describe_note(cx, id));
+                clauses.extend(describe_note(cx, id, uses_bus));
                 continue;
             }
         });
@@ -214,10 +215,10 @@ fn describe_request(cx: &Cx<'_>, id: RecordId, follows_access: bool) -> Clause {
     }
 }
 
-fn describe_note(cx: &Cx<'_>, id: RecordId) -> Vec<Clause> {
+fn describe_note(cx: &Cx<'_>, id: RecordId, uses_bus: bool) -> Vec<Clause> {
     let (main, remark) = match note_at(cx, id) {
         Some(Note::Changed(change)) => describe_change(cx, id, change),
-        Some(Note::Served(served)) => describe_result(cx, id, served),
+        Some(Note::Served(served)) => describe_result(cx, id, served, uses_bus),
         Some(Note::Committed(commit)) => (describe_commit(cx, id, commit), None),
         Some(Note::Bus(bus)) if let Some(rescue) = &bus.started => {
             let line = line_name(cx, &rescue.line);
@@ -264,11 +265,19 @@ fn describe_change(cx: &Cx<'_>, id: RecordId, change: &LineChange) -> (Clause, O
 }
 
 /// The answer to the processor, and a sentence about anything unusual.
-fn describe_result(cx: &Cx<'_>, id: RecordId, served: &ServedAccess) -> (Clause, Option<Clause>) {
+fn describe_result(
+    cx: &Cx<'_>,
+    id: RecordId,
+    served: &ServedAccess,
+    uses_bus: bool,
+) -> (Clause, Option<Clause>) {
     let verb = if served.is_write { "write" } else { "read" };
     let result = if served.hit { "hit" } else { "miss" };
     let word = with_value(&served.key, served.value.as_ref());
-    let empty = served.value.as_ref().map_or(" (empty)", |_| "");
+    let empty = served
+        .value
+        .as_ref()
+        .map_or(", which is still empty", |_| "");
     let ignores_sharers = cx.ctx.setup.broken.exclusive_without_snoop
         && !served.is_write
         && served.source.is_some_and(|source| source.shared);
@@ -301,11 +310,12 @@ fn describe_result(cx: &Cx<'_>, id: RecordId, served: &ServedAccess) -> (Clause,
         .as_ref()
         .filter(|_| !is_false_sharing)
         .map(|value| {
-            let hit = if served.hit { "hit: " } else { "" };
+            // An upgrade counts as a hit, but the word would deny its arrows.
+            let hit = if served.hit && !uses_bus { "hit: " } else { "" };
             let value = Quoting::Off.value(value, diagram_text);
             NamedValue::Result(id, format!("{hit}{} = {value}", diagram_name(&served.key)))
         });
-    let main = clause(cx, id, verb, format!("{word}{empty}: a {result}"));
+    let main = clause(cx, id, verb, format!("{word} (a {result}){empty}"));
     (main.naming(value), remark)
 }
 
@@ -337,7 +347,7 @@ fn describe_commit(cx: &Cx<'_>, id: RecordId, commit: &CommitNote) -> Clause {
             if commit.flushed_by.is_none() || commit.flushed_by == commit.supplier =>
         {
             let supplier = commit.supplier.map_or("Memory", |cache| cx.ctx.name(cache));
-            with_terse_form(clause, format!("{supplier} supplies {line}{flush}."))
+            Clause::sentence(id, format!("{supplier} supplies {line}{flush}."))
         }
         _ => clause,
     }
