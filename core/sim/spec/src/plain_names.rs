@@ -67,6 +67,7 @@ const PLAIN_NAMES: &[(&str, &str)] = &[
     ("reply-linearizable", "linearizable replies"),
     ("resource_id", "lock"),
     ("resource_ids", "locks"),
+    ("stuck", "progress"),
     ("txn", "transaction number"),
 ];
 

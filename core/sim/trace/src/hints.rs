@@ -215,6 +215,8 @@ pub struct RunHints {
     pub chip_meaning: &'static str,
     pub faint_meaning: &'static str,
     pub dashed_meaning: &'static str,
+    /// What the protocol's own clocks are called, beside the simulator's.
+    pub own_clocks_title: &'static str,
     /// Whether clocks are the lab's subject. A summary then writes them large, and otherwise starts
     /// without them.
     pub features_clocks: bool,
@@ -229,6 +231,7 @@ impl Default for RunHints {
             chip_meaning: "Deliver",
             faint_meaning: "Acknowledgement",
             dashed_meaning: "Notification",
+            own_clocks_title: "The protocol's vector clocks",
             features_clocks: false,
         }
     }

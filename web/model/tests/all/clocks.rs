@@ -31,10 +31,14 @@ fn the_causal_stores_diagram_and_tables_have_the_same_clocks() {
 
 #[test]
 fn the_note_says_whose_clocks_are_drawn() {
-    for lab in ["causal-kv", "causal-multicast", "total-order"] {
+    for (lab, own) in [
+        ("causal-kv", "The protocol's vector clocks."),
+        ("causal-multicast", "The protocol's vector clocks."),
+        ("total-order", "The protocol's Lamport clocks."),
+    ] {
         let mut tab = Tab::at_end(lab, "intro");
         for (labels, title) in [
-            (ClockLabels::Own, "The protocol's clocks."),
+            (ClockLabels::Own, own),
             (ClockLabels::Vector, "The simulator's vector clocks."),
             (ClockLabels::Lamport, "The simulator's Lamport clocks."),
         ] {

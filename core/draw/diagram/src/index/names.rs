@@ -43,7 +43,7 @@ impl DiagramIndex {
     pub fn clock_title(&self, labels: ClockLabels) -> Option<&'static str> {
         Some(match (labels, self.hints.run.features_clocks) {
             (ClockLabels::None, _) => return None,
-            (ClockLabels::Own, _) => "The protocol's clocks",
+            (ClockLabels::Own, _) => self.hints.run.own_clocks_title,
             (ClockLabels::Lamport, true) => "Lamport clocks",
             (ClockLabels::Vector, true) => "Vector clocks",
             (ClockLabels::Both, true) => "Lamport and vector clocks",

@@ -251,7 +251,7 @@ impl DiagramHints<CausalKv> for Hints {
         RunHints {
             order,
             chip_meaning: "Apply",
-            faint_meaning: "Reply or clock",
+            faint_meaning: "Routine message",
             ..RunHints::default()
         }
     }

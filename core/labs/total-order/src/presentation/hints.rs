@@ -119,6 +119,7 @@ impl DiagramHints<TotalOrder> for Hints {
         };
         RunHints {
             faint_meaning,
+            own_clocks_title: "The protocol's Lamport clocks",
             ..RunHints::default()
         }
     }

@@ -18,7 +18,7 @@ pub enum NamedValue {
     /// Beside an event, such as "last entry 4, term 2".
     AtEvent(RecordId, String),
     /// The same for an ordinary result, such as "x = 5". If an author's steps replace the clause, it is
-    /// drawn only in a run that violates a rule.
+    /// drawn only in a run with a fault or a violation.
     Result(RecordId, String),
 }
 

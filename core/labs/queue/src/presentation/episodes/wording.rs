@@ -399,7 +399,10 @@ impl JobWriter<'_> {
                     0 => String::new(),
                     priority => format!(" with priority {priority}"),
                 };
-                ("send", format!("{message} to {}{priority}", self.queue()))
+                (
+                    "send",
+                    format!("{message} to the queue {}{priority}", self.queue()),
+                )
             }
             "consume" | "drain" => ("poll", self.queue()),
             "ack" => ("acknowledge", message.into()),

@@ -458,10 +458,16 @@ impl Writer<'_, '_> {
             }
         };
         let rest = lock_name(&lock.path) + &remark;
-        match lock.mode {
+        let clause = match lock.mode {
             LockMode::Shared => self.says("get", format!("a share of {rest}")).shared(),
             LockMode::Exclusive => self.says("get", rest),
-        }
+        };
+        // The rules about the order of the queue compare tokens.
+        let broken = self.cx.ctx.setup.broken;
+        let is_disordered =
+            broken.sort_by_name || broken.sequence_wraps || broken.downgrade_requeues;
+        let token = || NamedValue::AtEvent(self.id, format!("token {}", lock.token));
+        clause.naming(is_disordered.then(token))
     }
 
     /// The token of an access, if the file has seen a newer one.
