@@ -96,7 +96,7 @@ test('the speed menu steps by event, and Space after a click plays instead of re
 test('the slider seeks to any time, and shortcuts work while it has focus', { tag: '@phone' }, async ({ page }) => {
   await still(page);
   const slider = page.getByRole('slider', { name: 'Time' });
-  await dragSlider(page, slider, 0.83);
+  await dragSlider(page, slider, 0.85);
   await expect.poll(() => shownMs(page)).toBeGreaterThan(120);
   expect(await shownMs(page)).toBeLessThan(150);
   await frames(page);

@@ -34,13 +34,13 @@ test('the rows scroll below their names, and their sentences lead to the steps',
   await expect(steps.first()).toHaveAttribute('aria-current', 'step');
   await expect.poll(() => shownMs(page)).toBeLessThan(600);
   // The picture has scrolled with the sentences.
-  // The first election is a folded row, so its messages have no marks. Later ones follow below it.
+  // The first three steps have only folds and a partition, so the first receive with a mark is at the fourth.
   const receives = await records(page, 'receive');
-  const row = (await steps.first().boundingBox())!;
   const firstMarkY = () =>
     page.evaluate((ids) => ids.map((id) => window.lightcone.locate(id)).find((at) => at !== null)?.y, receives.map(({ id }) => id));
-  await expect.poll(firstMarkY).toBeGreaterThan(row.y);
-  expect(await firstMarkY()).toBeLessThan(row.y + 300);
+  const [third, fourth] = [(await steps.nth(2).boundingBox())!, (await steps.nth(3).boundingBox())!];
+  await expect.poll(firstMarkY).toBeGreaterThan(third.y);
+  expect(await firstMarkY()).toBeLessThan(fourth.y + fourth.height);
 });
 
 test('an event of the rows is explained, an action adds a row, and the title can be edited', async ({ page }) => {

@@ -5,8 +5,7 @@ import { expect, test } from '../fixtures.ts';
 import { clock, halt, hash, place, ready, records, start, toEnd } from '../helpers.ts';
 import { button, expandSection, headerCommand, region } from '../screen.ts';
 
-// On a time axis, the steps are a list beside the diagram.
-const LEADER_CRASH = '#lab=raft-lock&scenario=intro-crash&r=0';
+const LEADER_CRASH = '#lab=raft-lock&scenario=intro-crash';
 const steps = (page: Page): Locator => region(page, 'What happens').getByRole('listitem');
 const currentStep = (page: Page): Locator => region(page, 'What happens').locator('[aria-current="step"]');
 

@@ -37,12 +37,14 @@ fn overflowing_texts(scene: &Scene) -> Vec<String> {
             bold,
             anchor,
             text,
+            along,
             ..
         } = shape
         else {
             return None;
         };
-        let w = text_width(text, *size, *bold);
+        // A text may follow its arrow.
+        let w = text_width(text, *size, *bold) * along.map_or(1.0, |(dx, _)| dx.abs());
         let left = match anchor {
             TextAnchor::Start => at.0,
             TextAnchor::Middle => at.0 - w / 2.0,

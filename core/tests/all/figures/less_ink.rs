@@ -62,14 +62,13 @@ fn waiting_has_one_wording() {
         "lab total-order; P2 multicast \"deposit 200\" & P3 multicast \"add 5%\"",
         DOWN,
     );
-    let is_tag = |text: &str| text.to_lowercase().contains("wait") && !text.ends_with('.');
-    let tags = wordings(&scene, is_tag);
-    // Either each tag names what waits, or none does.
+    // A tag may take two lines.
+    let tags = scene_texts(&scene).join(" ");
     assert!(
-        tags == ["Waiting"] || !tags.contains(&"Waiting"),
-        "{tags:?}"
+        tags.contains("+200.00 waits") && tags.contains("+200.00 and +5 % wait"),
+        "{tags}"
     );
-    assert!(!tags.is_empty());
+    assert!(!tags.contains("Waiting"), "{tags}");
 }
 
 #[test]

@@ -303,7 +303,7 @@ fn half_a_page_gives_up_the_sentences_last() {
     assert!(height_mm(&scene) <= 120.0);
     assert!(words(&scene).contains("sets its clock"));
 
-    let (run, index) = run_with_index(&overlapping_scenario_json("causal-multicast", 2));
+    let (run, index) = run_with_index(&overlapping_scenario_json("vector-clocks", 0));
     let sentence = &Story::of(&run).steps[0].sentences[0].text;
     assert!(words(&figure(&run, &index, PAGE).scene).contains(sentence));
     let scene = figure(&run, &index, half).scene;

@@ -97,8 +97,7 @@ fn every_figure_contains_the_steps_of_its_scenario() {
             let resolved = ResolvedSteps::of(&run);
             for preset in FigurePreset::ALL {
                 let svg = figure_svg(&run, &index, preset);
-                let names_rule =
-                    svg.contains("violated</text>") || svg.contains("violated in the end</text>");
+                let names_rule = svg.contains("violated</text>");
                 assert!(
                     names_rule || run.scenario().setup.broken.is_empty(),
                     "{name} {preset:?} names no rule"
@@ -144,7 +143,8 @@ fn a_figure_shows_the_outcome_that_its_title_promises() {
             assert!(is_event_visible(&svg, record), "{id} lacks {event}");
         }
         assert_eq!(
-            svg.contains("rule “stuck” violated in the end"),
+            svg.contains("rule “progress” violated")
+                && svg.contains("Waiting longer would not help."),
             id == "broken-watches"
         );
     }

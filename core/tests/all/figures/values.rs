@@ -1,12 +1,12 @@
 //! A value that decides a step is on the arrow or the lane that carries it.
 
-use super::effects::{DOWN, RIGHT, scene, scripted};
+use super::effects::{DOWN, RIGHT, heights, scene, scripted};
 use super::paper::figure;
 use crate::common::{run_builtin_with_index, scene_texts};
 use lightcone_core::engine::Run;
 use lightcone_core::trace::hints::Hue;
 use lightcone_diagram::scene::theme::ColourRole;
-use lightcone_diagram::scene::{Scene, Shape};
+use lightcone_diagram::scene::{Scene, SceneItem, Shape};
 use lightcone_diagram::{DiagramIndex, FigureRequest};
 
 /// A label may take two lines. The sentences are left out, because they name the values too.
@@ -87,12 +87,68 @@ fn an_opening_election_is_folded_if_the_run_is_about_requests() {
 }
 
 #[test]
+fn the_name_of_a_fold_is_inside_its_strip() {
+    let scene = scene(
+        "lab raft-lock; client_A acquire a; client_B acquire a; client_A release a",
+        DOWN,
+    );
+    let [baseline] = heights(&scene, "Election")[..] else {
+        panic!("one fold is the election")
+    };
+    let has_name = |item: &SceneItem| match item.shape {
+        Shape::Fill(strip) if item.ink == ColourRole::tint(Hue::Grey) => {
+            strip.w > 100.0 && strip.y + 10.0 < baseline && baseline < strip.y + strip.h
+        }
+        _ => false,
+    };
+    assert!(scene.items.iter().any(has_name));
+}
+
+#[test]
 fn mesi_shows_values_and_an_ignored_snoop() {
     assert_example_has(
         "mesi/no-invalidation",
         &["snoop ignored", "x = new", "hit: x = old"],
     );
     assert_drawn(scripted("lab mesi; C1 write x 5; C2 read x"), &["x = 5"]);
+}
+
+#[test]
+fn a_stale_upgrade_has_its_ignored_snoop_and_is_no_hit() {
+    assert_example_has(
+        "mesi/stale-upgrade",
+        &["snoop ignored", "x = 2", "hit: x = 1"],
+    );
+    let (run, index) = run_builtin_with_index("mesi", "stale-upgrade");
+    assert!(!labels(&run, &index, RIGHT).contains("hit: x = 2"));
+}
+
+#[test]
+fn mesi_shows_a_flush_and_what_a_crash_loses() {
+    assert_example_has("mesi/intro", &["data from memory", "flush from C1"]);
+    assert_example_has("mesi/dirty-loss", &["x = new", "x = old"]);
+}
+
+#[test]
+fn the_tokens_of_a_violation_stand_at_their_grants() {
+    assert_example_has("zk-lock/requeued", &["token 1:4", "token 1:5"]);
+}
+
+#[test]
+fn rows_name_the_violated_rule_beside_an_authors_step() {
+    let (run, index) = run_builtin_with_index("mesi", "stale-upgrade");
+    let text = scene_texts(&figure(&run, &index, DOWN).scene).join(" ");
+    assert!(
+        text.contains("now in M. The rule “single writer” is violated."),
+        "{text}"
+    );
+}
+
+#[test]
+fn the_state_in_which_a_run_ends_is_named_even_if_another_lane_has_had_it() {
+    let (run, index) = scripted("lab zk-lock; c1 lock; c2 lock; crash c1");
+    let text = labels(&run, &index, RIGHT);
+    assert_eq!(text.matches("Holds").count(), 2, "{text}");
 }
 
 #[test]

@@ -272,11 +272,15 @@ fn a_phone_shows_the_transactions_and_states_of_a_whole_run() {
         words.retain(|(rect, _)| rect.contains((rect.x, scene.lanes[lane])));
         Vec::from_iter(words.into_iter().map(|(_, word)| word))
     };
-    // A letter whose band is too short or is crossed stands above it.
-    let mut letters = texts(&scene, |item| item.clipped);
-    letters.retain(|(rect, word)| rect.y < scene.lanes[0] && ["M", "E", "S", "I"].contains(word));
-    letters.sort_by(|a, b| a.0.x.total_cmp(&b.0.x));
-    let letters = Vec::from_iter(letters.into_iter().map(|(_, letter)| letter));
-    assert_eq!(letters, ["I", "E", "M", "S", "I", "S"]);
+    assert_eq!(words_on(0), ["I", "M", "S", "I"]);
+    // The band of E is too short, and an arrow crosses the last one, so their letters stand above them.
+    let mut above = texts(&scene, |item| item.clipped);
+    above.retain(|(rect, word)| {
+        rect.y + rect.h < scene.lanes[0] && ["M", "E", "S", "I"].contains(word)
+    });
+    assert_eq!(
+        Vec::from_iter(above.into_iter().map(|(_, letter)| letter)),
+        ["E", "S"]
+    );
     assert_eq!(words_on(3), ["BusRd", "BusRd", "Upgr", "RdX", "BusRd"]);
 }

@@ -42,6 +42,7 @@ use guides::Guide;
 use lightcone_split::split_point;
 use lightcone_trace::{NodeId, RecordId};
 use projection::Projection;
+use std::collections::BTreeSet;
 use std::ops::Range;
 use violations::ViolationRow;
 
@@ -119,7 +120,8 @@ pub(crate) fn lay_out_along_axis(source: Source, view: &DiagramView) -> Scene {
     let moment = source.moment();
     let draw_rows = |height: f32| {
         let row_height = height / f32::from(rows);
-        let draw = |row: u8| draw_row(source, view, &moment, row, row_height);
+        let mut words = BTreeSet::new();
+        let draw = |row: u8| draw_row(source, view, &moment, (row, row_height), &mut words);
         sheet::stack(&mut (0..rows).map(draw))
     };
 
@@ -203,7 +205,14 @@ fn plot_of(view: &DiagramView, lanes: &Lanes, height: f32) -> Rect {
     }
 }
 
-fn draw_row(source: Source, view: &DiagramView, moment: &Moment, row: u8, height: f32) -> Scene {
+/// `words` has the labels of the earlier rows, and gets those of this one.
+fn draw_row(
+    source: Source,
+    view: &DiagramView,
+    moment: &Moment,
+    (row, height): (u8, f32),
+    words: &mut BTreeSet<String>,
+) -> Scene {
     // The axis decides which records fall into this row.
     let plot = plot_of(view, &view.lanes(source), height);
     let is_wrapped = view.rows > 1 && view.orientation == Orientation::Right;
@@ -217,7 +226,7 @@ fn draw_row(source: Source, view: &DiagramView, moment: &Moment, row: u8, height
     let drawing = view.drawing_of(source, projection.records(), marks_max(view));
     let mut run_row = RunRow::new(source, view, moment, projection, &drawing, plot, height);
     run_row.is_last_row = !is_wrapped || row + 1 == view.rows;
-    run_row.draw()
+    run_row.draw(words)
 }
 
 impl<'a> RunRow<'a> {
@@ -296,7 +305,7 @@ impl<'a> RunRow<'a> {
     }
 
     /// Later shapes cover earlier ones.
-    fn draw(mut self) -> Scene {
+    fn draw(mut self, words: &mut BTreeSet<String>) -> Scene {
         self.draw_ruler();
         self.collect_sides();
         self.collect_all_bands();
@@ -312,9 +321,13 @@ impl<'a> RunRow<'a> {
         // While a run plays, an arrow that grows would push labels around, and its own label would turn.
         let is_growing = |line: &ArrowLine| self.view.cursor.is_playing && line.hitbox.in_flight;
         let still = lines.iter().position(is_growing).unwrap_or(lines.len());
-        let mut sketch = self.sketch(&lines[..still]);
+        let mut sketch = self.sketch(&lines[..still], words.clone());
         let placement = sketch.place(&mut lines[..still]);
         self.move_chips(&sketch, &placement);
+        if !self.is_last_row {
+            let written = placement.placed(&sketch.chart);
+            words.extend(written.map(|(label, _)| label.text().into()));
+        }
 
         if self.drawing.is_dense {
             self.draw_density();

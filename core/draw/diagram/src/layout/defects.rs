@@ -32,7 +32,7 @@ pub struct Defects {
     pub covered_texts: usize,
     /// Texts of an event, such as its clock, that are nearer to another mark.
     pub misplaced_labels: usize,
-    /// Events that a sentence tells but the scene lacks, and labels and clocks without room.
+    /// Events that a sentence tells but the scene lacks, and labels and clocks without room at their owners.
     pub missing: usize,
 }
 

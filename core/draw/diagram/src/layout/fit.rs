@@ -260,7 +260,7 @@ impl<'a> Fitter<'a> {
 
     /// The drawing in one row of the story axis, if all its words have room there.
     fn fit_one_row(self) -> Option<DiagramView> {
-        let row = full_canvas(self.view.width, 1, LabelRoom::Tight);
+        let row = full_canvas(self.view.width, 1, LabelRoom::Readable);
         self.first_fitting(&[row])?;
         Some(self.fit_story_axis(row))
     }
@@ -276,19 +276,21 @@ impl<'a> Fitter<'a> {
     }
 
     /// Uses the best canvas that fits, or else the largest of the usual ones. What fits is an estimate, since
-    /// it depends on a canvas's height. So later ones are tried if the axis is squeezed, or a clock is missing.
+    /// it depends on a canvas's height. So later ones are tried if the axis overflows, a clock is
+    /// missing, or a slide is so low that it misleads.
     fn fit_best_canvas(&self) -> DiagramView {
         let usual = self.canvases();
         let all = self.all_canvases();
         let Some(first) = self.first_fitting(&all) else {
             return self.clone().fit_story_axis(usual[usual.len() - 1]);
         };
+        let is_slide = self.request.size == FigureSize::Preset(FigurePreset::Slide);
         let mut views = Vec::new();
         let is_near = |canvas: &&Canvas| canvas.rows <= all[first].rows + FURTHER_ROWS_MAX;
         for &canvas in all[first..].iter().take(CANVASES_TRIED_MAX).filter(is_near) {
             let view = self.clone().fit_story_axis(canvas);
             let room = axis_length(&self.lanes(), &view) * f32::from(view.rows);
-            let is_squeezed = view
+            let overflows = view
                 .scale
                 .as_ref()
                 .is_some_and(|scale| scale.length() as f32 > room + 1.0);
@@ -296,14 +298,17 @@ impl<'a> Fitter<'a> {
                 true => lay_out(self.source, &view).clockless,
                 false => 0,
             };
-            if missing == 0 && !is_squeezed {
+            let misleading = match is_slide {
+                true => self.figure(&view).defects().misleading(),
+                false => 0,
+            };
+            let flaws = (overflows, missing > 0, misleading);
+            if flaws == (false, false, 0) {
                 return view;
             }
-            views.push((is_squeezed, view));
+            views.push((flaws, view));
         }
-        let best = views
-            .into_iter()
-            .min_by_key(|(is_squeezed, _)| *is_squeezed);
+        let best = views.into_iter().min_by_key(|(flaws, _)| *flaws);
         best.expect("the first canvas is among them").1
     }
 
@@ -515,7 +520,10 @@ impl<'a> Fitter<'a> {
         }
         let row = axis_length(&lanes, &self.view);
         spacing.set_rows(row, canvas.rows > 1);
-        let scale = spacing.fit(row * f32::from(canvas.rows));
+        let length = row * f32::from(canvas.rows);
+        let scale = spacing
+            .fit(length)
+            .unwrap_or_else(|| spacing.overflow(length, LabelRoom::Tight, 1.0));
         self.view.with_scale(&scale)
     }
 

@@ -16,7 +16,7 @@ const SCROLLING_SLACK: f32 = 1.2;
 /// A run that needs at most this share of the axis would leave most of the rows' room empty.
 const SHORT_SHARE_MAX: f32 = 0.6;
 /// What each wording loses, in stray labels.
-const WORDING_LOSSES: [f32; Wording::PLANNED.len()] = [0.0, 0.5, 1.5, 3.5, 7.0];
+const WORDING_LOSSES: [f32; Wording::PLANNED.len()] = [0.0, 0.5, 2.5, 5.0, 8.0];
 /// What a phone's shorter words lose, in labels that are left out.
 const NARROW_LOSS: usize = 1;
 /// A narrower screen is a phone's.
@@ -67,7 +67,9 @@ pub(crate) fn wording_for_one_row(source: Source, mut view: DiagramView) -> Opti
         // Most runs that fail are far too long, so one look saves trying the wordings in between.
         if best.is_none() && wording == Wording::Full {
             view.selection.wording = Wording::Shortest;
-            Row::new(source, &view).strays()?;
+            if !Row::new(source, &view).fits() {
+                return None;
+            }
         }
     }
     best.map(|(_, wording)| wording)
@@ -96,11 +98,6 @@ impl<'a> Row<'a> {
         }
     }
 
-    /// Whether the run has room without scrolling.
-    pub(crate) fn fits(&self) -> bool {
-        self.spacing.fits(LabelRoom::Tight, self.axis_px)
-    }
-
     /// The number of stray labels. `None` if the run has no room, or a fault. A short one is not turned for
     /// the sake of one word.
     fn strays(&self) -> Option<f32> {
@@ -109,39 +106,53 @@ impl<'a> Row<'a> {
         is_clean.then_some((faults.strays + 3 * faults.labels) as f32)
     }
 
-    /// It scrolls if the run has no room.
-    pub(crate) fn framing(&self) -> Framing {
-        let has_scale = self.view.axis == Axis::Story;
-        self.with_scale(
-            has_scale.then(|| self.spacing.fit_or_scroll(self.axis_px, SCROLLING_SLACK)),
-        )
+    /// `None` if the run would have to scroll.
+    pub(crate) fn whole(&self, source: Source) -> Option<Framing> {
+        if self.view.axis != Axis::Story {
+            return self.fits().then(|| self.with_scale(None));
+        }
+        let scale = self.spacing.fit(self.axis_px);
+        Some(self.with_scale(Some(scale.or_else(|| self.squeezed(source))?)))
+    }
+
+    /// For a run that has no room as a whole.
+    pub(crate) fn scrolling(&self) -> Framing {
+        let scale = || {
+            self.spacing
+                .overflow(self.axis_px, LabelRoom::Readable, SCROLLING_SLACK)
+        };
+        self.with_scale((self.view.axis == Axis::Story).then(scale))
+    }
+
+    fn fits(&self) -> bool {
+        self.spacing.fits(LabelRoom::Tight, self.axis_px)
     }
 
     /// The whole run on a phone, with shorter words or without a few of them. If it scrolled, the end of a
     /// short run would be all that its reader sees.
-    pub(crate) fn squeezed(&self, source: Source) -> Option<Framing> {
-        let DiagramView {
-            selection,
-            width,
-            axis,
-            ..
-        } = self.view;
-        if *width > PHONE_WIDTH_MAX || *axis != Axis::Story || self.fits() {
+    fn squeezed(&self, source: Source) -> Option<AxisScale> {
+        if self.view.width > PHONE_WIDTH_MAX {
             return None;
         }
-        let squeeze = |(wording, loss): (Wording, usize)| {
+        let squeeze = |wording: Wording| {
             let mut view = self.view.clone();
             view.selection.wording = wording;
-            let (omissions, mut scale) = Row::new(source, &view).spacing.squeeze(self.axis_px)?;
-            scale.squeezed_for = Some(wording);
-            Some((omissions + loss, scale))
+            Row::new(source, &view).spacing.squeeze(self.axis_px)
         };
-        let wordings = [(selection.wording, 0), (Wording::Narrow, NARROW_LOSS)];
-        let (_, scale) = wordings
-            .into_iter()
-            .filter_map(squeeze)
-            .min_by_key(|(price, _)| *price)?;
-        Some(self.with_scale(Some(scale)))
+        let own = self.view.selection.wording;
+        let (wording, mut scale) = match squeeze(own) {
+            Some((omissions, scale)) if omissions <= NARROW_LOSS => (own, scale),
+            // The spacing for the longer words may suit the shorter ones best too.
+            longer => {
+                let both = longer.into_iter().chain(squeeze(Wording::Narrow));
+                (
+                    Wording::Narrow,
+                    both.min_by_key(|(omissions, _)| *omissions)?.1,
+                )
+            }
+        };
+        scale.squeezed_for = Some(wording);
+        Some(scale)
     }
 
     fn with_scale(&self, mut scale: Option<AxisScale>) -> Framing {

@@ -44,7 +44,7 @@ pub struct AxisScale {
     pub(crate) records: Range<RecordId>,
     /// Whether equal distances outside the grey columns are equal times.
     pub(crate) is_to_scale: bool,
-    /// The wording that it is made for, if it has so little room that a label may be left out.
+    /// The wording that it is made for, if it has not made room for every label, so that one may be left out.
     pub(crate) squeezed_for: Option<Wording>,
 }
 

@@ -87,7 +87,7 @@ impl Framing {
     pub fn of(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Framing {
         let source = Source::new(run, index);
         let row = Row::new(source, view);
-        row.squeezed(source).unwrap_or_else(|| row.framing())
+        row.whole(source).unwrap_or_else(|| row.scrolling())
     }
 
     /// Like [`Framing::of`], if the run is readable at the view's size. Otherwise it needs a
@@ -95,8 +95,7 @@ impl Framing {
     pub fn fit(run: &Run, index: &DiagramIndex, view: &DiagramView) -> Option<Framing> {
         let source = Source::new(run, index);
         let row = (!view.selection.is_tangled).then(|| Row::new(source, view))?;
-        let whole = row.fits().then(|| row.framing());
-        whole.or_else(|| row.squeezed(source))
+        row.whole(source)
     }
 }
 

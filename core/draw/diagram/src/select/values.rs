@@ -19,7 +19,8 @@ pub(crate) struct Values {
 impl Values {
     pub(super) fn of(run: &Run, index: &DiagramIndex, story: &Story, is_authored: bool) -> Values {
         let trace = run.trace();
-        let shows_results = !is_authored || !index.violations().is_empty();
+        let is_calm = index.violations().is_empty() && index.changes().is_empty();
+        let shows_results = !(is_authored && is_calm);
         let mut values = Values::default();
         let told = story.steps.iter().filter(|step| !step.is_folded);
         let clauses = told.flat_map(|step| &step.clauses);

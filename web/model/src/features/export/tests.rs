@@ -197,7 +197,11 @@ fn a_caption_has_the_link_and_keeps_the_height_of_a_slide() {
         SCREEN_SIZE,
         Some(&link),
     );
-    assert!((plain.height - with.figure.scene.height).abs() < 0.01);
+    // The size of the type, and so that of a unit, may differ.
+    for scene in [&plain, &with.figure.scene] {
+        let height_mm = scene.millimetres.expect("a slide has a size") * scene.height / scene.width;
+        assert!((height_mm - 190.5).abs() < 0.01, "{height_mm}");
+    }
     let text = with.to_text(&s, &slide).expect("an SVG is a text");
     let without_spaces: String = text.split_whitespace().collect();
     assert!(

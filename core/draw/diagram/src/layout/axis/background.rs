@@ -102,7 +102,14 @@ impl RunRow<'_> {
 
             // The user may have zoomed out so far that a box holds only a shorter word.
             if span.is_solid() && !self.is_draft {
-                let mut wordings = span.hint.wordings.clone().into_iter();
+                // The row before has the word of a box that wraps.
+                let is_rest = self.view.rows > 1 && xs[i] < self.plot.x;
+                let shorter = if is_rest {
+                    vec![String::new()]
+                } else {
+                    span.hint.wordings.clone()
+                };
+                let mut wordings = shorter.into_iter();
                 while !self.painter.has_room_for_word(&span)
                     && let Some(word) = wordings.next()
                 {

@@ -4,6 +4,7 @@ use super::RunRow;
 use crate::layout::painter::{Font, Size, Sketch};
 use crate::layout::placement::footprint::Footprint;
 use crate::layout::placement::{Node, Part};
+use crate::scene::geometry::centre;
 use crate::scene::theme::ColourRole;
 use crate::scene::{Rect, Shape, ShapeOwner};
 use lightcone_trace::RecordId;
@@ -15,6 +16,9 @@ pub(crate) const FOLD_PX: f32 = 104.0;
 const FOLD_MARGIN_PX: f32 = 8.0;
 const NAMED_FOLD_PX_MIN: f32 = 70.0;
 const LINE_PX: f32 = 15.0;
+const FOLD_FONT: Font = Font::SMALL.bold().in_ink(ColourRole::Muted).with_halo();
+/// Where the node at the start of a fold is, across the axis.
+pub(super) const FOLD_Y: f32 = 0.0;
 
 impl RunRow<'_> {
     pub(super) fn draw_bars(&mut self) {
@@ -45,16 +49,28 @@ impl RunRow<'_> {
         .padded(-FOLD_MARGIN_PX, 0.0)
     }
 
+    /// Labels keep off a fold's column. If it has marks, whose arrows need labels, then only off its name.
     pub(super) fn add_folds(&self, sketch: &mut Sketch) {
-        for (records, _) in self.drawing.folds() {
-            let (x, column) = (
-                self.projection.x_of(records.start),
-                self.column_of(&records),
-            );
-            if column.w > 0.0 {
-                let body = Footprint::of_rect(column).moved(-x, 0.0);
-                sketch.add_node(Node::with(0.0, Part::Body, body), x, Some(records.start));
+        for (records, heading) in self.drawing.folds() {
+            let x = self.projection.x_of(records.start);
+            let column = self.column_of(&records);
+            if column.w <= 0.0 {
+                continue;
             }
+            let part = |part: Part, area: Rect| (part, Footprint::of_rect(area).moved(-x, 0.0));
+            let has_marks = self.spots.iter().any(|spot| column.contains(spot.at));
+            let parts = if has_marks && !self.is_draft {
+                let name_px = LINE_PX * FOLD_FONT.wrap(&heading, column.w).len() as f32;
+                let name = Rect::around(centre(column), column.w, name_px);
+                vec![part(Part::Line, column), part(Part::Body, name)]
+            } else {
+                vec![part(Part::Body, column)]
+            };
+            let node = Node {
+                parts,
+                ..Node::point(FOLD_Y)
+            };
+            sketch.add_node(node, x, Some(records.start));
         }
     }
 
@@ -74,17 +90,16 @@ impl RunRow<'_> {
             if column.w < NAMED_FOLD_PX_MIN {
                 continue;
             }
-            let font = Font::SMALL.bold().in_ink(ColourRole::Muted).with_halo();
-            let lines = font.wrap(&heading, column.w);
+            let lines = FOLD_FONT.wrap(&heading, column.w);
             let top = column.y + (column.h - LINE_PX * lines.len() as f32) / 2.0;
             for (number, line) in lines.into_iter().enumerate() {
-                let Size { w, h } = self.painter.text_size(&line, font);
+                let Size { w, h } = self.painter.text_size(&line, FOLD_FONT);
                 let middle = (
                     column.x + column.w / 2.0,
                     top + LINE_PX * (number as f32 + 0.5),
                 );
                 let area = Rect::around(middle, w, h);
-                self.painter.write(area, line, font);
+                self.painter.write(area, line, FOLD_FONT);
             }
         }
     }

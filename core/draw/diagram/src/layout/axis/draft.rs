@@ -8,6 +8,7 @@ use crate::layout::scale::AxisScale;
 use crate::layout::view::DiagramView;
 use crate::select::drawing::{Drawing, Moment};
 use crate::select::source::Source;
+use std::collections::BTreeSet;
 
 pub(crate) struct Draft<'a> {
     pub(crate) drawing: Drawing<'a>,
@@ -41,7 +42,7 @@ impl<'a> Draft<'a> {
         // An arrow from before the picture takes no room in it.
         lines
             .retain(|line| line.start >= drawing.records.start && line.arrival != Some(line.start));
-        let mut sketch = row.sketch(&lines);
+        let mut sketch = row.sketch(&lines, BTreeSet::new());
         sketch.chart.area.x = 0.0;
         sketch.chart.area.w = f32::MAX;
 

@@ -1,6 +1,7 @@
 //! The chart of a row: what its arrows and labels have to keep off, and the labels of its events.
 
 use super::RunRow;
+use super::bars::FOLD_Y;
 use crate::layout::painter::{
     ArrowLine, BAR_DOT_RADIUS, BAR_OVERHANG, BAR_THICKNESS, BandSpan, Font, MarkSpot, Sketch,
 };
@@ -11,6 +12,7 @@ use crate::scene::theme::ColourRole;
 use crate::scene::{Point, Rect};
 use crate::select::drawing::Mark;
 use lightcone_trace::RecordId;
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// With more marks than this on a screen, there is no room for notes.
@@ -28,21 +30,23 @@ const RING_PX: f32 = 5.0;
 
 /// The distance between the places that chips try along their lane, and its price for each pixel.
 const CHIP_STEP_PX: f32 = 5.0;
-const CHIP_LATE: f32 = 0.6;
+const CHIP_LATE: f32 = 0.85;
 /// How far chips may leave their lane as a share of their height, the price of that, and how many steps
 /// they may then take along it. At 0.4 they still touch the lane.
 const CHIP_LIFTS: [(f32, f32, u8); 4] = [
     (0.0, 0.0, 24),
-    (0.4, 16.0, 12),
+    (0.4, 20.0, 12),
     (0.7, 26.0, 6),
     (1.0, 40.0, 6),
 ];
 /// The price of chips that hang from their event, just above or below it.
-const CHIP_HANGING: f32 = 34.0;
+const CHIP_HANGING: f32 = 45.0;
+/// For each pixel by which they then start before it. They would seem to precede their cause.
+const CHIP_EARLY: f32 = 0.25;
 
 impl RunRow<'_> {
     /// The marks are its first nodes.
-    pub(super) fn sketch(&self, lines: &[ArrowLine]) -> Sketch {
+    pub(super) fn sketch(&self, lines: &[ArrowLine], earlier_words: BTreeSet<String>) -> Sketch {
         let has_bands = |y: f32| self.bands.iter().any(|band| band.y == y);
         let mut sketch = Sketch::new(&self.painter, &has_bands);
         let has_room = self.projection.scale.is_some() && !self.view.is_timeline();
@@ -52,7 +56,9 @@ impl RunRow<'_> {
             .scale
             .is_some_and(|scale| scale.squeezed_for.is_some());
         sketch.chart.may_omit = (!has_room || is_squeezed) && !self.is_draft;
+        sketch.chart.earlier_words = earlier_words;
         sketch.is_wrapped = self.view.rows > 1;
+        sketch.has_next_row = !self.is_last_row;
         sketch.chart.is_live = self.view.is_timeline();
         // A live run is laid out for each frame, and its arrows would bend back and forth.
         sketch.chart.may_curve = (has_room || is_still && !self.view.is_timeline())
@@ -63,8 +69,8 @@ impl RunRow<'_> {
         }
         self.add_chips(&mut sketch);
         sketch.add_arrows(&self.painter, lines);
-        self.add_bands(&mut sketch);
         self.add_folds(&mut sketch);
+        self.add_bands(&mut sketch);
         self.add_partitions(&mut sketch);
         if !self.is_draft {
             self.add_cuts(&mut sketch);
@@ -219,7 +225,10 @@ impl RunRow<'_> {
                 .mark_of(id)
                 .filter(|&mark| self.drawing.marks[mark].id == id && !self.drawing.is_dense);
             let id = Some(id).filter(|id| self.drawing.records.contains(id));
-            Some(mark.unwrap_or_else(|| sketch.node_at((x, band.y), id)))
+            // A band that a fold ends shares its node, so that the fold moves on for the band's word.
+            let is_fold = folds.iter().any(|fold| Some(fold.start) == id);
+            let y = if is_fold { FOLD_Y } else { band.y };
+            Some(mark.unwrap_or_else(|| sketch.node_at((x, y), id)))
         };
         let start_x = records[0].map_or(band.from, |id| self.projection.x_of(id));
         let has_begun_before = start_x < band.from && band.to - band.from >= CUT_OFF_BAND_PX;
@@ -337,10 +346,16 @@ impl RunRow<'_> {
                 }
                 _ => {}
             }
-            if let Some(callout) = mark.callout.as_ref().filter(|_| has_room && !has_steps)
+            // No arrow explains what a group does on its own.
+            let need = if self.drawing.is_groups_own_doing(mark) {
+                Some(Need::Needed)
+            } else {
+                (!has_steps).then_some(Need::Optional(CALLOUT_PRICE))
+            };
+            if let Some((callout, need)) = mark.callout.as_ref().zip(need)
+                && has_room
                 && !with_callouts.contains(&position)
             {
-                let need = Need::Optional(CALLOUT_PRICE);
                 chart.add_note(
                     self.at_mark(position),
                     need,
@@ -427,7 +442,8 @@ fn offsets_of_chips(lead: f32, (width, height): Point) -> Vec<(f32, Point)> {
     // They move back only as far as they still reach over their event.
     for step in 1..=(width / CHIP_STEP_PX) as u32 + 1 {
         let back = CHIP_STEP_PX * step as f32;
-        let price = CHIP_HANGING + (back - lead).abs() / 8.0;
+        let start = lead - back - width / 2.0;
+        let price = CHIP_HANGING + CHIP_EARLY * (-start - height / 2.0).max(0.0);
         offsets.extend([height, -height].map(|y| (price, (lead - back, y))));
     }
     offsets

@@ -3,7 +3,7 @@
 
 use super::RunRow;
 use crate::layout::painter::{Font, SMALL_FONT, Sketch};
-use crate::layout::placement::{Anchor, Need};
+use crate::layout::placement::{Anchor, Need, Stretch};
 use crate::scene::{Point, Rect};
 use crate::select::drawing::Side;
 use lightcone_trace::RecordId;
@@ -73,11 +73,12 @@ impl RunRow<'_> {
                 .records
                 .contains(&side.start)
                 .then_some(side.start);
-            let anchor = Anchor::Band {
+            let anchor = Anchor::Band(Stretch {
                 y,
                 span: [start.map(|id| sketch.node_at((area.x, y), Some(id))), None],
                 sides: [true, false],
-            };
+                follows_axis: false,
+            });
             sketch.chart.add_note(anchor, Need::Essential, name, font);
         }
     }

@@ -61,20 +61,15 @@ impl ViolationRow {
 
     fn new(words: &Words, violation: Violation, number: Option<usize>, width: f32) -> ViolationRow {
         let name = &violation.rule;
-        let when = if violation.id.is_some() {
-            ""
-        } else {
-            " in the end"
-        };
         // A narrow figure has no room for the rule's name.
         let verdict = [
-            format!("rule “{name}” violated{when}"),
-            format!("“{name}” violated{when}"),
+            format!("rule “{name}” violated"),
+            format!("“{name}” violated"),
         ]
         .into_iter()
         .map(|text| words.label(&text))
         .find(|text| Font::ERROR.width(text) <= width)
-        .unwrap_or_else(|| words.label(&format!("rule violated{when}")));
+        .unwrap_or_else(|| words.label("rule violated"));
 
         let text = words.sentences(&violation.explanation);
         let explanation = match EXPLANATION_FONT.width(&text) <= EXPLANATION_PX_MAX {
@@ -88,6 +83,27 @@ impl ViolationRow {
             number,
             verdict,
             explanation,
+        }
+    }
+
+    fn indent(&self) -> f32 {
+        self.number.map_or(0.0, |_| NUMBER_PX)
+    }
+
+    /// Of the verdict with its number, and of the explanation.
+    fn widths(&self) -> [f32; 2] {
+        let lines = self.explanation.iter();
+        let explanation = lines.map(|text| EXPLANATION_FONT.width(text));
+        [
+            self.indent() + Font::ERROR.width(&self.verdict),
+            explanation.fold(0.0, f32::max),
+        ]
+    }
+
+    fn width(&self) -> f32 {
+        match self.widths() {
+            [verdict, explanation] if self.is_one_line => verdict + GAP_PX + explanation,
+            [verdict, explanation] => verdict.max(explanation),
         }
     }
 
@@ -116,13 +132,20 @@ impl RunRow<'_> {
         let rows = std::mem::take(&mut self.violation_rows);
         let happened = Vec::from_iter(self.drawing.violations().iter().map(|found| found.id));
         let mut top = self.plot.bottom();
+        let mut joined = Vec::new();
         for row in &rows {
             if happened.contains(&row.violation.id)
                 && let Some(x) = self.join_to_event(&row.violation, top)
             {
-                self.write_violation(row, x, top);
+                joined.push((row, x, top));
             }
             top += row.height();
+        }
+        for (position, &(row, x, top)) in joined.iter().enumerate() {
+            // The line of the next one must not seem to end at this text.
+            let next_x = joined.get(position + 1).map(|(_, x, _)| x - GAP_PX);
+            let right = next_x.filter(|right| right - row.width() >= self.plot.x);
+            self.write_violation(row, (x, top), right.unwrap_or(self.plot.right()));
         }
     }
 
@@ -150,22 +173,13 @@ impl RunRow<'_> {
         Some(x)
     }
 
-    /// The verdict is centred on the line at `x`, as far as the row has room.
-    fn write_violation(&mut self, row: &ViolationRow, x: f32, top: f32) {
-        let start = |centred: f32, width: f32| {
-            (x - centred / 2.0)
-                .min(self.plot.right() - width)
-                .max(self.plot.x)
-        };
-        let indent = row.number.map_or(0.0, |_| NUMBER_PX);
-        let verdict_px = indent + Font::ERROR.width(&row.verdict);
-        let widths = row
-            .explanation
-            .iter()
-            .map(|text| EXPLANATION_FONT.width(text));
-        let explanation_px = widths.fold(0.0, f32::max);
+    /// The verdict is centred on the line at `x`, as far as the row has room before `right`.
+    fn write_violation(&mut self, row: &ViolationRow, (x, top): Point, right: f32) {
+        let start =
+            |centred: f32, width: f32| (x - centred / 2.0).min(right - width).max(self.plot.x);
+        let [verdict_px, explanation_px] = row.widths();
         let (verdict_x, explanation_x, first_line) = if row.is_one_line {
-            let left = start(verdict_px, verdict_px + GAP_PX + explanation_px);
+            let left = start(verdict_px, row.width());
             (left, left + verdict_px + GAP_PX, 0)
         } else {
             (
@@ -200,7 +214,7 @@ impl RunRow<'_> {
                 font,
             ),
         };
-        write(verdict_x + indent, 0, &row.verdict, Font::ERROR);
+        write(verdict_x + row.indent(), 0, &row.verdict, Font::ERROR);
         for (line, text) in (first_line..).zip(&row.explanation) {
             write(explanation_x, line, text, EXPLANATION_FONT);
         }

@@ -98,7 +98,7 @@ impl Fitter<'_> {
         let Fitter { request, view, .. } = self;
         let mut omissions = vec![false];
         let has_sentences = request.has_caption && !view.omitted.sentences;
-        if has_sentences && request.height_max_mm < FigureRequest::PAGE_HEIGHT_MM {
+        if has_sentences && request.height_max_mm <= FigureRequest::HALF_PAGE_HEIGHT_MM {
             omissions.push(true);
         }
         // If nothing fits, the pages may as well have the sentences.
@@ -168,7 +168,7 @@ impl Fitter<'_> {
         }
     }
 
-    fn figure(&self, view: &DiagramView) -> RunFigure {
+    pub(super) fn figure(&self, view: &DiagramView) -> RunFigure {
         RunFigure::of(self.source, view, self.caption.as_ref())
     }
 
@@ -203,15 +203,13 @@ impl Fitter<'_> {
             });
             Some(self.judge(fitter.fit_one_row()?))
         };
-        let usual = with_type(self.preset().type_pt())?;
-        if usual.is_clean() || self.preset().type_pt() == TYPE_PT {
-            return Some(usual);
+        let usual = with_type(self.preset().type_pt());
+        if usual.as_ref().is_some_and(Candidate::is_clean) || self.preset().type_pt() == TYPE_PT {
+            return usual;
         }
         // Smaller type leaves more room between the words.
-        [Some(usual), with_type(TYPE_PT)]
-            .into_iter()
-            .flatten()
-            .min_by_key(rank)
+        let smaller = with_type(TYPE_PT);
+        usual.into_iter().chain(smaller).min_by_key(rank)
     }
 
     /// The width in picture units at which the smallest text has this size.

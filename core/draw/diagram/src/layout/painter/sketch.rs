@@ -3,7 +3,7 @@
 use super::{ArrowEnd, ArrowLine, BandSpan, LABEL_FONT, Painter};
 use crate::layout::placement::footprint::Footprint;
 use crate::layout::placement::{
-    Anchor, Arrow, Chart, Label, Need, Node, Part, Place, Placement, StateWord, Subject,
+    Anchor, Arrow, Chart, Label, Need, Node, Part, Place, Placement, StateWord, Stretch, Subject,
     place_among,
 };
 use crate::scene::{Point, Rect};
@@ -22,6 +22,7 @@ pub(crate) struct Sketch {
     pub(crate) chart: Chart,
     /// Whether it is one of several rows of a figure.
     pub(crate) is_wrapped: bool,
+    pub(crate) has_next_row: bool,
     /// For each node, its position, and the record that gives it that.
     pub(crate) xs: Vec<f32>,
     pub(crate) records: Vec<Option<RecordId>>,
@@ -53,6 +54,7 @@ impl Sketch {
                 ..Chart::default()
             },
             is_wrapped: false,
+            has_next_row: false,
             xs: Vec::new(),
             records: Vec::new(),
             nodes: BTreeMap::new(),
@@ -128,16 +130,14 @@ impl Sketch {
             text: &band.word,
             is_idle: band.hint.hue == Hue::Grey,
             font: painter.font_of_band(band),
-            anchor: Anchor::Band {
+            stretch: Stretch {
                 y: band.y,
                 span,
                 sides: [true; 2],
+                follows_axis: true,
             },
         });
-        self.chart.add_states(words, |forms| {
-            forms.truncate(1);
-            forms[0].size = painter.scene.along(forms[0].size);
-        });
+        self.chart.add_states(words, |forms| forms.truncate(1));
     }
 
     /// Gives the labels their places, and the arrows their paths.
@@ -146,18 +146,26 @@ impl Sketch {
             chart,
             xs,
             is_wrapped,
+            has_next_row,
             ..
         } = self;
         let in_view = chart.area.x - 0.5..=chart.area.right();
         let is_outside = |node: usize| !in_view.contains(&xs[node]);
         for label in &mut chart.labels {
+            // A figure that wraps needs the words in one of its rows.
+            let is_last_chance = *is_wrapped && !chart.earlier_words.contains(label.text());
+            let is_cut = |[start, end]: [Option<usize>; 2]| {
+                end.map_or(*has_next_row, is_outside)
+                    || (start.is_some_and(is_outside) && !is_last_chance)
+            };
             let is_cut_off = match &label.anchor {
                 Anchor::Arrows(arrows) => arrows.iter().all(|&arrow| {
-                    // An arrow that goes on in the next row needs its label in one of them.
-                    is_outside(chart.arrows[arrow].tail)
-                        || (is_outside(chart.arrows[arrow].head) && !*is_wrapped)
+                    let Arrow { tail, head, .. } = chart.arrows[arrow];
+                    // The next row may have too little of it for a label.
+                    let is_mostly_here = in_view.contains(&f32::midpoint(xs[tail], xs[head]));
+                    is_cut([Some(tail), Some(head)]) && !(is_last_chance && is_mostly_here)
                 }),
-                Anchor::Band { span, .. } => span.iter().flatten().any(|&node| is_outside(node)),
+                Anchor::Band(band) => is_cut(band.span),
                 _ => false,
             };
             if is_cut_off && label.need == Need::Needed {
@@ -165,7 +173,7 @@ impl Sketch {
             }
         }
 
-        let placement = place_among(chart, xs.clone(), chart.area.right());
+        let placement = place_among(chart, xs, chart.area.right());
         for (line, path) in lines.iter_mut().zip(&placement.paths) {
             line.set_path(path);
         }
@@ -183,8 +191,8 @@ impl Painter {
         lines: &[&ArrowLine],
     ) {
         match (&label.subject, &label.anchor) {
-            (Subject::State(_), &Anchor::Band { y, .. }) => {
-                let is_in_band = place.area.centre.1 == y;
+            (Subject::State(_), Anchor::Band(band)) if place.leader.is_none() => {
+                let is_in_band = place.area.centre.1 == band.y;
                 let font = if is_in_band {
                     label.font
                 } else {

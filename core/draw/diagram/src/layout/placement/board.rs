@@ -23,6 +23,8 @@ const AMBIGUOUS: f32 = 45.0;
 const AMBIGUOUS_NOTE: f32 = 130.0;
 /// A message's label that nearly touches another arrow.
 const CROWDED: f32 = 8.0;
+/// An upright label just above or below another, which would read as its second line.
+const STACKED: f32 = 60.0;
 const ON_LINE: f32 = 40.0;
 /// The free room at both ends of a text: before another text, a mark and an arrow.
 const TEXT_GAP: f32 = 7.0;
@@ -37,8 +39,6 @@ const PRICE_TIERS: [f32; 2] = [24.0, MISSING];
 const DISCOUNT_MAX: f32 = 45.0;
 /// The number of other labels' places that a label without one tries. Further ones hardly ever help.
 const DISPLACEMENTS_TRIED: usize = 6;
-/// The most orders in which labels choose their places among nodes that cannot move.
-const ORDERS_TRIED: usize = 4;
 const LINE_WIDTH: f32 = 2.4;
 /// The disc around an arrowhead, and its distance from the tip.
 const HEAD_RADIUS: f32 = 5.0;
@@ -52,6 +52,8 @@ pub(crate) struct Place {
     pub(crate) form: usize,
     /// The arrow that it stands at, if it belongs to several.
     pub(crate) arrow: usize,
+    /// The point that a line joins it to, if it has no room there.
+    pub(crate) leader: Option<Point>,
     pub(super) price: f32,
     /// The part of its price that comes from what is near it.
     pub(super) surcharge: f32,
@@ -104,6 +106,14 @@ impl Placement {
             .count()
     }
 
+    /// The number of needed labels whose owner a reader has to look for.
+    pub(crate) fn stray_labels(&self, chart: &Chart) -> usize {
+        let placed = self.placed(chart);
+        placed
+            .filter(|(label, place)| label.is_needed() && (STRAY..CROSSED).contains(&place.price))
+            .count()
+    }
+
     /// The clocks that are left out, or of which only the name is written.
     pub(crate) fn missing_clocks(&self, chart: &Chart) -> u32 {
         let labels = chart.labels.iter().zip(&self.places);
@@ -113,12 +123,13 @@ impl Placement {
             .count() as u32
     }
 
-    /// How many of the needed labels of some kinds are written, and how many there are.
+    /// How many of the needed labels of some kinds are written at their owners, and how many there are.
     pub(crate) fn count(&self, chart: &Chart, is_counted: fn(&Subject) -> bool) -> (u32, u32) {
         let labels = chart.labels.iter().zip(&self.places);
         let needed = labels.filter(|(label, _)| label.is_needed() && is_counted(&label.subject));
         needed.fold((0, 0), |(written, all), (_, place)| {
-            (written + u32::from(place.is_some()), all + 1)
+            let is_at_owner = place.is_some_and(|place| place.leader.is_none());
+            (written + u32::from(is_at_owner), all + 1)
         })
     }
 }
@@ -173,8 +184,8 @@ pub(super) struct Board<'a> {
     changes: Vec<(usize, Option<Place>, u32)>,
 }
 
-/// Places the arrows and the labels of a chart whose nodes stand at `xs`, and which ends at `end`.
-pub(crate) fn place_among(chart: &Chart, xs: Vec<f32>, end: f32) -> Placement {
+/// Places all arrows at once, and then each label. The nodes stand at `xs`, and the chart ends at `end`.
+pub(super) fn place_by_kind(chart: &Chart, xs: Vec<f32>, end: f32) -> Placement {
     let mut board = Board::new(chart);
     board.area.w = end - board.area.x;
     board.placement.xs = xs;
@@ -219,25 +230,9 @@ pub(crate) fn place_among(chart: &Chart, xs: Vec<f32>, end: f32) -> Placement {
             Subject::Number(_) | Subject::Note => 3,
         },
     });
-    let without_words = board.checkpoint();
-    let mut best = (f32::MAX, Vec::new());
-    for _ in 0..if chart.may_omit { 1 } else { ORDERS_TRIED } {
-        board.return_to(without_words);
-        for &label in &words {
-            board.settle(label, STRAY);
-        }
-        let price = words.iter().map(|&label| board.price_of(label)).sum();
-        if price < best.0 {
-            best = (price, board.placement.places.clone());
-        }
-        // The axis has made room for all, so a label without any has only chosen too late.
-        let is_content = |&label: &usize| board.price_of(label) < CROSSED;
-        if words.iter().all(is_content) {
-            break;
-        }
-        sort_by_key(&mut words, is_content);
+    for label in words {
+        board.settle(label, STRAY);
     }
-    board.placement.places = best.1;
     board.placement
 }
 
@@ -627,12 +622,14 @@ impl<'a> Board<'a> {
         let off_marks = area.padded(MARK_GAP, 0.0);
         let off_arrows = area.padded(arrow_gap, if own.is_chip() { arrow_gap } else { 0.0 });
         let near_arrows = area.padded(CROWDING_PX, CROWDING_PX);
+        let next_lines = area.padded(0.0, CROWDING_PX);
         let [
             mut is_crossed,
             mut is_crowded,
             mut is_on_line,
             mut is_in_the_way,
-        ] = [false; 4];
+            mut is_stacked,
+        ] = [false; 5];
         let mut blocker = None;
 
         let surroundings = area.padded(TEXT_GAP, CROWDING_PX);
@@ -671,6 +668,10 @@ impl<'a> Board<'a> {
                         let may_give_way = search.blocked.is_some() && !is_chip;
                         return !may_give_way || blocker.replace(other).is_some();
                     }
+                    is_stacked |= self.reads_as_line(search.label, &area)
+                        && self.area_of(ink).is_some_and(|area| {
+                            self.reads_as_line(other, &area) && area.overlaps(&next_lines)
+                        });
                 }
                 Ink::Label(..) | Ink::Forecast(_) => {}
             }
@@ -686,8 +687,19 @@ impl<'a> Board<'a> {
         place.price += crossed * f32::from(is_crossed)
             + IN_THE_WAY * f32::from(is_in_the_way)
             + CROWDED * f32::from(is_crowded)
+            + STACKED * f32::from(is_stacked)
             + ON_LINE * f32::from(is_on_line);
         Some(blocker)
+    }
+
+    /// Whether a label is plain text between two lanes. In rows, an arrow runs between any two of those.
+    fn reads_as_line(&self, label: usize, area: &Footprint) -> bool {
+        let is_loose = match self.chart.labels[label].anchor {
+            Anchor::Arrows(_) => true,
+            Anchor::Band(band) => area.centre.1 != band.y,
+            _ => false,
+        };
+        is_loose && self.chart.orientation == Orientation::Right && area.along == (1.0, 0.0)
     }
 
     /// The price of a place at which a label could be taken for that of another arrow or mark.

@@ -5,6 +5,7 @@ use crate::layout::painter::Font;
 use crate::scene::geometry::Orientation;
 use crate::scene::{Point, Rect};
 use lightcone_base::sort::sort_by_key;
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 /// How much further a loop swings out for each loop inside it, with time to the right and downwards. That is
@@ -71,20 +72,29 @@ pub(crate) struct Arrow {
     pub(crate) label: Option<usize>,
 }
 
+/// The part of a band that one state takes.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Stretch {
+    pub(crate) y: f32,
+    /// The nodes at its ends. `None` is the start or the end of the picture.
+    pub(crate) span: [Option<usize>; 2],
+    /// Whether its word may stand beside the band instead: before it, and after it.
+    pub(crate) sides: [bool; 2],
+    /// Whether its word is written along the time axis, even if that runs down.
+    pub(crate) follows_axis: bool,
+}
+
 /// What a label stands at.
 #[derive(Clone, Debug)]
 pub(crate) enum Anchor {
     /// One of the arrows that share it.
     Arrows(Vec<usize>),
-    /// The stretch of a band between two nodes. `None` is the start or the end of the picture.
-    Band {
-        y: f32,
-        span: [Option<usize>; 2],
-        /// Whether it may stand beside the band instead: before it, and after it.
-        sides: [bool; 2],
-    },
+    Band(Stretch),
     /// A node, with the side that the label prefers: -1 or 1.
-    Event { node: usize, side: f32 },
+    Event {
+        node: usize,
+        side: f32,
+    },
     /// A node across several lanes.
     Bar(usize),
     /// The first free one of some distances from a node, each with its price. It must end before the
@@ -145,6 +155,12 @@ pub(crate) struct Label {
 }
 
 impl Label {
+    /// Empty unless its words are in its forms.
+    pub(crate) fn text(&self) -> &str {
+        let line = self.forms.first().and_then(|form| form.lines.first());
+        line.map_or("", String::as_str)
+    }
+
     pub(super) fn is_needed(&self) -> bool {
         matches!(self.need, Need::Essential | Need::Needed)
     }
@@ -165,6 +181,8 @@ pub(crate) struct Chart {
     pub(crate) nodes: Vec<Node>,
     pub(crate) arrows: Vec<Arrow>,
     pub(crate) labels: Vec<Label>,
+    /// The labels in the earlier rows of a figure that wraps.
+    pub(crate) earlier_words: BTreeSet<String>,
     /// Whether its axis is to scale or live, and so cannot promise room.
     pub(crate) may_omit: bool,
     /// Whether it is placed again for each frame. A label then keeps to its arrow's first gap between lanes,

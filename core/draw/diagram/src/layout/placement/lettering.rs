@@ -1,7 +1,7 @@
 //! Adds the words of a picture to its chart, and writes them once they have their places.
 
 use super::board::Place;
-use super::chart::{Anchor, Chart, Form, Label, Need, Subject};
+use super::chart::{Anchor, Chart, Form, Label, Need, Stretch, Subject};
 use crate::layout::painter::{ArrowEnd, ArrowLine, Font, Painter, is_unbreakable};
 use crate::scene::LabelHitbox;
 use crate::scene::geometry::Orientation;
@@ -14,6 +14,8 @@ use std::collections::BTreeSet;
 const LINE_PX: f32 = 12.5;
 /// From the middle of a line of text to its baseline, as a share of the font's size.
 const BASELINE: f32 = 0.3;
+/// The dots of the line from a label to its owner.
+const LEADER_DASH: (f32, f32) = (1.5, 1.5);
 /// A narrower text is never split into two lines.
 const SPLIT_WIDTH_MIN: f32 = 52.0;
 /// The price of a second line, with time to the right and downwards.
@@ -34,7 +36,7 @@ pub(crate) struct StateWord<'a> {
     pub(crate) text: &'a str,
     pub(crate) is_idle: bool,
     pub(crate) font: Font,
-    pub(crate) anchor: Anchor,
+    pub(crate) stretch: Stretch,
 }
 
 pub(crate) fn state_font(hue: Hue) -> Font {
@@ -84,8 +86,8 @@ impl Chart {
         &mut self.labels[label]
     }
 
-    /// Adds the words of bands. The picture needs each once, and a lane repeats it where it has room.
-    /// `shape` may change the forms of a word.
+    /// Adds the words of bands. The picture needs each once, and those in which the run ends. A lane repeats
+    /// the others where it has room. `shape` may change the forms of a word.
     pub(crate) fn add_states<'a>(
         &mut self,
         words: impl Iterator<Item = StateWord<'a>>,
@@ -96,24 +98,15 @@ impl Chart {
         for word in words.filter(|word| !word.text.is_empty()) {
             // A letter is short enough to be repeated.
             let is_letter = word.text.chars().count() == 1;
-            let lane = match word.anchor {
-                Anchor::Band { y, .. } => y.to_bits(),
-                _ => 0,
-            };
             // The first states are named side by side.
-            let is_first = matches!(
-                word.anchor,
-                Anchor::Band {
-                    span: [None, _],
-                    ..
-                }
-            );
-            let is_new = seen_anywhere.insert(word.text);
-            let is_new_on_lane = seen.insert((lane, word.text));
+            let is_first = word.stretch.span[0].is_none();
+            let is_new = seen_anywhere.insert(word.text) && !self.earlier_words.contains(word.text);
+            let is_new_on_lane = seen.insert((word.stretch.y.to_bits(), word.text));
             let need = match word.is_idle {
                 _ if is_new || is_letter => Need::Needed,
                 true if is_first => Need::Optional(REPEATED_FAINT),
                 true => Need::Spare,
+                false if word.stretch.span[1].is_none() && !is_first => Need::Needed,
                 false if is_new_on_lane || self.orientation == Orientation::Down => {
                     Need::Optional(STATE_OF_OTHER_LANE)
                 }
@@ -123,7 +116,7 @@ impl Chart {
             shape(&mut forms);
             self.add_label(Label {
                 subject: Subject::State(word.band),
-                anchor: word.anchor,
+                anchor: Anchor::Band(word.stretch),
                 need,
                 font: word.font,
                 forms,
@@ -156,7 +149,7 @@ impl Chart {
                 alpha: first.alpha.max(0.6),
                 ..font.in_ink(ink).with_halo()
             };
-            let is_new = seen.insert(&first.label);
+            let is_new = seen.insert(&first.label) && !self.earlier_words.contains(&first.label);
             let need = match is_new || (is_strong && first.end != ArrowEnd::Lost) {
                 true => Need::Needed,
                 false => Need::Optional(REPEATED_FAINT),
@@ -221,6 +214,17 @@ impl Painter {
         place: &Place,
         lines: &[&ArrowLine],
     ) {
+        if let Some(owner) = place.leader {
+            let area = place.area.bounds();
+            let nearest = (
+                owner.0.clamp(area.x, area.right()),
+                owner.1.clamp(area.y, area.bottom()),
+            );
+            let ends = [nearest, owner].map(|point| self.scene.along(chart.turned(point)));
+            let Font { ink, alpha, .. } = label.font;
+            self.line(ends, 1.0, Some(LEADER_DASH), ink, alpha);
+        }
+
         // Position the text as it will appear. `finish` transposes a vertical scene.
         let (x, y) = chart.turned(place.area.centre);
         let (dx, dy) = chart.turned(place.area.along);

@@ -1,7 +1,7 @@
 //! The place of each kind of label, and those to which it may give way.
 
-use super::board::{Board, MISSING, Place, Search};
-use super::chart::{Anchor, Form, Label, Subject};
+use super::board::{Board, CROSSED, MISSING, Place, Search};
+use super::chart::{Anchor, Form, Label, Stretch, Subject};
 use super::footprint::Footprint;
 use crate::layout::painter::SMALL_FONT;
 use crate::scene::Point;
@@ -14,7 +14,7 @@ use crate::scene::geometry::{Orientation, direction, distance, lerp};
 const OTHER_SIDE_OF_ARROW: [f32; 2] = [34.0, 12.0];
 const OTHER_SIDE_OF_LANE: [f32; 2] = [30.0, 14.0];
 /// The word of a state beside its band, and for each pixel between it and the band's start.
-const BESIDE_BAND: [f32; 2] = [90.0, 9.0];
+const BESIDE_BAND: [f32; 2] = [125.0, 9.0];
 const LATE_IN_BAND: [f32; 2] = [0.22, 0.6];
 /// For each pixel of a foreign lane that an upright text covers. A lane that runs along a text strikes it
 /// through.
@@ -46,6 +46,8 @@ const STEP_PX: f32 = 4.0;
 const STEPS_MAX: f32 = 24.0;
 /// The same along a band, and its growth with the distance from the start.
 const BAND_STEPS: (f32, f32) = (2.0, 0.015);
+/// The room between a state's word and an end of its band: beside the letters, and above or below them.
+const BAND_PADDING: (f32, f32) = (4.0, 0.5);
 /// Where an upright label may stand: as shares of its arrow, or of the room in each of some gaps between lanes.
 const ARROW_SHARES: [f32; 9] = [0.4, 0.5, 0.3, 0.6, 0.2, 0.7, 0.12, 0.8, 0.88];
 const GAP_SHARES: [f32; 5] = [0.0, -0.5, 0.5, -1.0, 1.0];
@@ -64,10 +66,13 @@ const SHIFTS: [(f32, f32, f32); 5] = [
 ];
 /// How far it may step back from its lane, with the price.
 const SETBACKS: [(f32, f32); 3] = [(0.0, 0.0), (9.0, 24.0), (20.0, 50.0)];
-/// A step's number can go further, since a line then joins it to its event. That has this price for each
-/// pixel.
-const NUMBER_REACH_PX: i16 = 96;
-const NUMBER_LEADER: f32 = 3.0;
+/// How far a label goes with a line to its owner, the distance between the places that it tries, and the
+/// price for each pixel.
+const LEADER_REACH_PX: i16 = 96;
+const LEADER_STEP_PX: usize = 12;
+const LEADER: f32 = 3.0;
+/// The further price of that for a word, which rather lies on an arrow.
+const STRANDED: f32 = CROSSED + LAST_RESORT_MIN;
 /// How far a note may move back along its lane.
 const BACK_STEPS: u8 = 12;
 const BACK_STEP_PX: f32 = 12.0;
@@ -103,13 +108,8 @@ impl Board<'_> {
                         self.offer_at_line(search, Candidate { arrow, ..candidate }, path);
                     }
                 }
-                Anchor::Band { y, span, sides } => {
-                    self.offer_on_band(search, candidate, y, span, sides)
-                }
-                Anchor::Event { node, side } => {
-                    self.offer_at_event(search, candidate, node, side);
-                    self.offer_with_leader(search, candidate, label, node);
-                }
+                Anchor::Band(band) => self.offer_on_band(search, candidate, band),
+                Anchor::Event { node, side } => self.offer_at_event(search, candidate, node, side),
                 Anchor::Bar(node) => self.offer_at_bar(search, candidate, node),
                 Anchor::Offsets {
                     node,
@@ -129,6 +129,7 @@ impl Board<'_> {
                     }
                 }
             }
+            self.offer_with_leader(search, candidate, label);
         }
     }
 
@@ -152,6 +153,7 @@ impl Board<'_> {
             area: Footprint::rotated(centre, along, width, height),
             form: candidate.position,
             arrow: candidate.arrow,
+            leader: None,
             price: candidate.form.price + price,
             surcharge: 0.0,
         }
@@ -258,13 +260,12 @@ impl Board<'_> {
         let along = self.chart.turned((dx, dy));
         let up = self.chart.turned((dy, -dx));
         let other_side = self.by_direction(OTHER_SIDE_OF_ARROW);
-        let limit = search.limit;
-        // A label at a curve or an arrowhead has to step back.
         for (side, side_price) in [(1.0, 0.0), (-1.0, other_side)] {
-            for setback in [0.0, 3.0]
-                .into_iter()
-                .filter(|_| price + side_price < limit)
-            {
+            if price + side_price >= search.limit {
+                break;
+            }
+            // A label at a curve or an arrowhead has to step back.
+            for setback in [0.0, 3.0] {
                 let offset = side * (candidate.form.size.1 / 2.0 + ARROW_GAPS.0 + setback);
                 let centre = (x + offset * up.0, y + offset * up.1);
                 let place =
@@ -302,19 +303,26 @@ impl Board<'_> {
     }
 
     /// The places in a band from its start on, and those beside its start.
-    fn offer_on_band(
-        &self,
-        search: &mut Search,
-        candidate: Candidate,
-        y: f32,
-        [start, end]: [Option<usize>; 2],
-        sides: [bool; 2],
-    ) {
+    fn offer_on_band(&self, search: &mut Search, candidate: Candidate, band: Stretch) {
+        let Stretch {
+            y,
+            span: [start, end],
+            sides,
+            follows_axis,
+        } = band;
         let area = self.area;
-        let (length, breadth) = self.chart.turned(candidate.form.size);
+        let (along, (length, breadth), padding) =
+            if follows_axis || self.chart.orientation == Orientation::Right {
+                ((1.0, 0.0), candidate.form.size, BAND_PADDING.0)
+            } else {
+                (
+                    (0.0, 1.0),
+                    self.chart.turned(candidate.form.size),
+                    BAND_PADDING.1,
+                )
+            };
         let start_x = start.map_or(area.x, |node| self.placement.xs[node]);
         let after_mark = start_x + start.map_or(0.0, |node| self.chart.nodes[node].half.0);
-        let padding = self.by_direction([4.0, 0.5]);
         let first = after_mark.max(area.x) + padding;
         let end_x = self.edge_before(end).min(area.right());
         let over_lane = 2.0 * self.by_direction(OVER_LANE);
@@ -325,7 +333,12 @@ impl Board<'_> {
         let inside = (y.min(area.bottom() - breadth / 2.0 - 0.1)).max(area.y + breadth / 2.0 + 0.1);
         let mut x = first;
         while x + length + padding <= end_x && late * (x - first) < search.limit {
-            let place = self.upright(candidate, (x + length / 2.0, inside), late * (x - first));
+            let place = self.place(
+                candidate,
+                (x + length / 2.0, inside),
+                along,
+                late * (x - first),
+            );
             self.offer_over_lanes(search, place, over_lane, y);
             x += BAND_STEPS.0 + BAND_STEPS.1 * (x - first);
         }
@@ -341,7 +354,7 @@ impl Board<'_> {
             let price = |x: f32| self.by_direction(BESIDE_BAND) + late * (x - first) + side;
             let mut x = first;
             while x <= end_x.min(first + length).max(first) && price(x) < search.limit {
-                let place = self.upright(candidate, (x, y + side * reach), price(x));
+                let place = self.place(candidate, (x, y + side * reach), along, price(x));
                 self.offer_over_lanes(search, place, 2.0 * over_lane, y);
                 x += STEP_PX;
             }
@@ -406,29 +419,58 @@ impl Board<'_> {
         }
     }
 
-    /// A caption refers to a step's number, so without room at its event it takes the nearest free place.
-    fn offer_with_leader(
-        &self,
-        search: &mut Search,
-        candidate: Candidate,
-        label: &Label,
-        node: usize,
-    ) {
-        let is_bare_number =
-            matches!(label.subject, Subject::Number(_)) && candidate.form.pivot == 0.0;
-        if !is_bare_number || search.limit <= LAST_RESORT_MIN {
+    /// Without room at its owner, a label takes the nearest free place. A caption refers to a step's number,
+    /// and every size has the same words.
+    fn offer_with_leader(&self, search: &mut Search, candidate: Candidate, label: &Label) {
+        let base = match label.subject {
+            Subject::Number(_) if candidate.form.pivot == 0.0 => 0.0,
+            Subject::Message | Subject::State(_) if !self.chart.may_omit => STRANDED,
+            _ => return,
+        };
+        if search.limit <= base.max(LAST_RESORT_MIN) {
             return;
         }
-        let (x, y) = self.point_of(node);
-        let grid = (-NUMBER_REACH_PX..=NUMBER_REACH_PX)
-            .step_by(12)
+        let Some((x, y)) = self.owner_of(label) else {
+            return;
+        };
+        let arrow = match &label.anchor {
+            Anchor::Arrows(arrows) => arrows[0],
+            _ => 0,
+        };
+        let grid = (-LEADER_REACH_PX..=LEADER_REACH_PX)
+            .step_by(LEADER_STEP_PX)
             .map(f32::from);
-        for dx in grid.clone() {
+        // A long text has to go further.
+        let stretch =
+            (self.chart.turned(candidate.form.size).0 / LEADER_STEP_PX as f32 / 3.0).max(1.0);
+        for dx in grid.clone().map(|dx| dx * stretch) {
             for dy in grid.clone() {
-                let price = NUMBER_LEADER * (dx.abs() + dy.abs());
-                let place = self.upright(candidate, (x + dx, y + dy), price);
+                let price = base + LEADER * (dx.abs() / stretch + dy.abs());
+                let place = Place {
+                    leader: Some((x, y)),
+                    arrow,
+                    ..self.upright(candidate, (x + dx, y + dy), price)
+                };
                 self.offer_over_lanes(search, place, 1.0, f32::NAN);
             }
+        }
+    }
+
+    /// A point in view on what a label belongs to.
+    fn owner_of(&self, label: &Label) -> Option<Point> {
+        match label.anchor {
+            Anchor::Event { node, .. } => Some(self.point_of(node)),
+            Anchor::Band(Stretch { y, span, .. }) => {
+                let start = span[0].map_or(self.area.x, |node| self.placement.xs[node]);
+                Some((start.max(self.area.x) + STEP_PX, y))
+            }
+            Anchor::Arrows(ref arrows) => {
+                let path = &self.placement.paths[arrows[0]];
+                let shares = ARROW_SHARES.into_iter().chain([0.03, 0.97]);
+                let mut points = shares.map(|share| station(path, share)[0]);
+                (path.len() > 1).then(|| points.find(|&point| self.area.contains(point)))?
+            }
+            Anchor::Bar(_) | Anchor::Offsets { .. } => None,
         }
     }
 

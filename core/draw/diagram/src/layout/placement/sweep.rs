@@ -6,6 +6,7 @@
 
 use super::board::{Board, COLLISION, CROSSED, Checkpoint, IN_THE_WAY, Placement, STRAY};
 use super::chart::{Anchor, Chart, Need};
+use lightcone_base::sort::sort_by;
 
 /// How far a node tries to move on, in pixels.
 const PUSHES: [f32; 11] = [
@@ -118,20 +119,14 @@ impl<'a> Sweep<'a> {
         for (position, label) in labels.filter(|(_, label)| label.need != Need::Spare) {
             let nodes = match label.anchor {
                 Anchor::Arrows(_) => [None, None],
-                Anchor::Band { span, .. } => span,
+                Anchor::Band(band) => band.span,
                 Anchor::Event { node, .. } | Anchor::Bar(node) => [Some(node), None],
                 Anchor::Offsets { node, until, .. } => [Some(node), until],
             };
             for node in nodes.into_iter().flatten() {
                 ties[node].labels.push(position);
             }
-            if matches!(
-                label.anchor,
-                Anchor::Band {
-                    span: [None, _],
-                    ..
-                }
-            ) {
+            if matches!(label.anchor, Anchor::Band(band) if band.span[0].is_none()) {
                 board.settle(position, CROSSED);
                 reach = reach.max(board.reach_of_label(position));
             }
@@ -455,6 +450,27 @@ impl<'a> Sweep<'a> {
         }
         (price, settled)
     }
+}
+
+/// Sweeps a chart whose nodes stand at `xs`, and which ends at `end`.
+pub(super) fn place_in_time(chart: &Chart, xs: &[f32], end: f32) -> Placement {
+    let extents = chart
+        .arrows
+        .iter()
+        .map(|arrow| xs[arrow.head] - xs[arrow.tail]);
+    let room = Room {
+        push_price: 1.0,
+        push_max: 0.0,
+        straightening_max: 0.0,
+    };
+    let mut sweep = Sweep::new(chart, room, extents.collect());
+    sweep.board.area.w = end - chart.area.x;
+    let mut nodes = Vec::from_iter(0..xs.len());
+    sort_by(&mut nodes, |&a, &b| xs[a].total_cmp(&xs[b]));
+    for node in nodes {
+        sweep.pin(node, xs[node]);
+    }
+    sweep.finish(end)
 }
 
 /// Such a label has to follow its chip.

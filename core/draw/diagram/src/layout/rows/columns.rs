@@ -147,7 +147,15 @@ impl Columns {
         let widest = tracks.fold(0.0, |widest: f32, track| {
             widest.max(Font::SMALL.width(&track.label) + LaneHeading::GAP_PX)
         });
-        let track_spacing = widest
+        // A tag that covered the next track too could belong to either.
+        let later_tracks = (1..lanes.len()).filter(|&lane| lanes[lane].is_continuation);
+        let states = later_tracks
+            .flat_map(|lane| [lane - 1, lane])
+            .flat_map(|lane| drawing.states(lane));
+        let reaches =
+            states.map(|state| (Font::SMALL.bold().width(&state.word) + TAG_SURROUNDINGS_PX) / 2.0);
+        let track_spacing = reaches
+            .fold(widest, f32::max)
             .clamp(TRACK_SPACING_MIN, TRACK_SPACING_MAX)
             .min(room / (lanes.len() + count / 2) as f32);
         let tracks_px = track_spacing * (lanes.len() - count) as f32;

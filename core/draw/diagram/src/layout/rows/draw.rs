@@ -15,7 +15,7 @@ use crate::scene::geometry::Orientation;
 use crate::scene::marks::rounded_rect;
 use crate::scene::theme::ColourRole;
 use crate::scene::{NameHitbox, Point, Rect, Shape, ShapeOwner};
-use crate::select::drawing::{MarkBar, Violation};
+use crate::select::drawing::MarkBar;
 use lightcone_base::sort::set_of;
 use lightcone_trace::RecordId;
 use lightcone_trace::hints::{BandShape, Hue, Stroke};
@@ -418,7 +418,9 @@ impl<'a> Artist<'a> {
         } = self.heights;
         let lines = self.layout.lines();
         for (label, place) in placement.placed(chart) {
-            if let Subject::State(band) = label.subject {
+            if let Subject::State(band) = label.subject
+                && place.leader.is_none()
+            {
                 // The tag reaches its band, even if its text stands at the side.
                 let band = &graph.bands[band];
                 let text = place.area.bounds().transposed();
@@ -585,8 +587,8 @@ impl<'a> Artist<'a> {
         }
         let cuts = drawing.cuts().iter();
         remarks.extend(cuts.filter_map(|cut| cut.error.clone()));
-        if let Some(Violation { id: None, rule, .. }) = drawing.violations().pop() {
-            remarks.push(format!("The rule “{rule}” is violated in the end."));
+        if let Some(eventual) = drawing.violations().pop_if(|last| last.id.is_none()) {
+            remarks.extend([eventual.verdict(), eventual.explanation]);
         }
         remarks.extend(drawing.remarks_on_marks(self.painter.scene.clockless));
         self.painter.scene.footer.note = drawing.note(remarks, is_figure);

@@ -19,7 +19,7 @@ use std::ops::Range;
 use std::sync::Arc;
 
 pub(super) const CHIP_HEIGHT: f32 = 17.0;
-const FOLD_HEIGHT: f32 = 20.0;
+pub(super) const FOLD_HEIGHT: f32 = 20.0;
 /// The radius of a mark with a ring, and that of the cross of a loss.
 const RINGED_RADIUS: f32 = 10.5;
 const CROSS_RADIUS: f32 = 5.0;

@@ -8,7 +8,7 @@ use super::placement::CHIP_GAP_AFTER_SEND;
 use crate::layout::painter::{ArrowEnd, Font, SMALL_FONT};
 use crate::layout::placement::footprint::Footprint;
 use crate::layout::placement::{
-    Anchor, Arrow, Chart, Form, Label, Need, Node, Part, StateWord, Subject, state_font,
+    Anchor, Arrow, Chart, Form, Label, Need, Node, Part, StateWord, Stretch, Subject, state_font,
 };
 use crate::scene::Rect;
 use crate::scene::geometry::Orientation;
@@ -148,13 +148,14 @@ impl VerticalLayout<'_> {
 
         // An author's sentences do not tell each request.
         let heading = mark.column.as_ref().filter(|_| drawing.is_authored());
-        if let Some(note) = mark.note.as_ref().or(heading) {
+        let parts = Vec::from_iter(heading.into_iter().chain(&mark.note).map(String::as_str));
+        if !parts.is_empty() {
             let font = if drawing.has_value(mark) {
                 Font::SMALL
             } else {
                 Font::MUTED
             };
-            chart.add_note(self.at_node(node), Need::Needed, note, font);
+            chart.add_note(self.at_node(node), Need::Needed, &parts.join(", "), font);
         }
         // Where a sentence stands beside the mark, only one without an arrow needs a callout.
         let need = match &mark.callout {
@@ -204,7 +205,14 @@ impl VerticalLayout<'_> {
     }
 
     fn add_name_of_fold(&self, chart: &mut Chart, node: usize, fold: usize) {
-        let offset = |share: f32| (10.0 * share.abs(), (0.0, share * self.columns.lanes_right));
+        // The strip starts at its node.
+        let middle = graph::FOLD_HEIGHT / 2.0;
+        let offset = |share: f32| {
+            (
+                10.0 * share.abs(),
+                (middle, share * self.columns.lanes_right),
+            )
+        };
         let anchor = Anchor::Offsets {
             node,
             offsets: Vec::from(FOLD_NAME_SHIFTS.map(offset)),
@@ -228,10 +236,11 @@ impl VerticalLayout<'_> {
                 text: &self.graph.bands[position].tag,
                 is_idle: band.hint.hue == Hue::Grey,
                 font: state_font(band.hint.hue),
-                anchor: Anchor::Band {
+                stretch: Stretch {
                     y: self.columns.xs[band.lane],
                     span: band.span,
                     sides: is_outer.map(|is_outer| is_outer && band.span[0].is_some()),
+                    follows_axis: false,
                 },
             }
         };
@@ -255,11 +264,12 @@ impl VerticalLayout<'_> {
     fn add_sides(&self, chart: &mut Chart) {
         for (side, span) in &self.graph.sides {
             if let Some(name) = &side.name {
-                let anchor = Anchor::Band {
+                let anchor = Anchor::Band(Stretch {
                     y: self.columns.xs[side.lanes.start],
                     span: [span[0], None],
                     sides: [false; 2],
-                };
+                    follows_axis: false,
+                });
                 chart.add_note(anchor, Need::Needed, name, Font::SMALL.in_hue(Hue::Purple));
             }
         }

@@ -34,6 +34,8 @@ const STRETCH_MAX: f32 = 2.0;
 const LEVEL_NODES_MAX: usize = 24;
 /// The most passes that know where the arrows have ended before.
 const INFORMED_PASSES_MAX: usize = 3;
+/// With more faults, those passes are slow and mend hardly any.
+const MENDABLE_FAULTS_MAX: usize = 24;
 
 /// The heights of everything in a figure.
 pub(super) struct Heights {
@@ -108,7 +110,8 @@ impl VerticalLayout<'_> {
                 curves,
                 ..
             } = pass.sweep.faults();
-            if collisions + labels + curves == 0 || !chart.may_curve {
+            let is_hopeless = collisions + labels > MENDABLE_FAULTS_MAX || !chart.may_curve;
+            if collisions + labels + curves == 0 || is_hopeless {
                 break;
             }
             let informed = Pass::run(self, &chart, &spacings, Some(extents));

@@ -129,7 +129,12 @@ fn step_row(drawing: &Drawing, columns: &Columns, event: &KeyEvent, first: Recor
             None => Vec::new(),
         },
     };
-    let compact = paragraph(event.id, &event.step.says, indent);
+    let mut compact = paragraph(event.id, &event.step.says, indent);
+    if let Some(verdict) = drawing.verdict_at(event) {
+        compact
+            .lines
+            .extend(paragraph(event.id, &verdict, 0.0).lines);
+    }
 
     let mut spread = Vec::new();
     for (record, text) in drawing.sentences_of(event) {

@@ -52,6 +52,8 @@ pub(super) struct Item {
     pub(super) distances: Vec<(usize, f32)>,
     /// The room that its heading needs along the axis; 0 if it has none.
     pub(super) heading_px: f32,
+    /// The room for the word of a box that starts here.
+    pub(super) box_px: f32,
     /// The interval before it, if it is the first item of its instant.
     pub(super) interval: Interval,
     /// How far the chips of the previous instant reach into that interval.
@@ -116,6 +118,11 @@ pub(super) fn collect(draft: &Draft, view: &DiagramView) -> Vec<Item> {
         }
     }
     add_marks(&mut items, draft, view);
+    for band in &draft.boxes {
+        if let Some(item) = band.records[0].and_then(|id| position_of(&items, id)) {
+            items[item].box_px = band.box_length_min();
+        }
+    }
     for heading in view.mode.headings() {
         if let Some(item) = position_of(&items, heading.id) {
             let text_px = extent(view, &drawing.words.apply(&heading.text), 4.0);

@@ -10,20 +10,20 @@ use super::items::{self, Interval, Item, SILENCE_DELAYS_MIN, SILENCE_SHARE_MIN, 
 use super::{AxisScale, Knot, Silence};
 use crate::layout::axis::Draft;
 use crate::layout::painter::MARK_SPACING;
-use crate::layout::placement::{Chart, Faults, Room, Sweep, place_among};
+use crate::layout::placement::{self, Anchor, Chart, Faults, Room, Subject, Sweep, place_among};
 use crate::layout::view::DiagramView;
 use crate::select::times::Axis;
+use crate::select::wording::Wording;
 use lightcone_base::sort::sort_by;
 use lightcone_trace::RecordId;
 use std::ops::Range;
 
 /// Room before the first mark and after the last.
 pub(super) const MARGIN_PX: f32 = 14.0;
-/// A picture starts at time 0 if that adds less than this share of its time. Such a short lead
-/// needs no grey column.
+/// A figure starts at time 0 only if that adds less than this share of its time.
 const LEAD_SHARE_MAX: f64 = SILENCE_SHARE_MIN;
 /// A placement is about to scale if its marks are pushed by at most this share of the length.
-const DISTORTION_MAX: f32 = 0.14;
+const DISTORTION_MAX: f32 = 0.16;
 /// The faults that such a placement may have: a stray label or two, or a curve.
 const TO_SCALE_FAULTS_MAX: f32 = 0.7;
 /// If the labels alone take this share, long intervals shrink.
@@ -31,19 +31,30 @@ const CROWDED_SHARE: f32 = 0.5;
 /// Intervals keep their length up to this many message delays.
 const TO_SCALE_DELAYS: f64 = 2.5;
 /// The faults that it is worth if time takes all of the length, and not none.
-const SCALE_WORTH: f32 = 2.0;
+const SCALE_WORTH: f32 = 1.5;
 /// The search for the scale ends after so many passes, or with one that leaves this share of the length.
 const PASSES_MAX: usize = 3;
 const SLACK_SHARE: f32 = 0.1;
+/// Until a scale fits, each pass tries at least this share of the last one.
+const FIRST_SHARE_MIN: f32 = 0.5;
 /// The longest pushes that a squeezed axis tries.
-const SQUEEZED_PUSHES: [f32; 4] = [46.0, 23.0, 9.0, 0.0];
-/// The most labels that it leaves out, and for how many an arrow through a mark counts.
+const SQUEEZED_PUSHES: [f32; 4] = [88.0, 46.0, 33.0, 0.0];
+/// The most labels that it leaves out, and for how many an arrow through a mark or a label counts. A curve counts
+/// for one.
 const SQUEEZED_OMISSIONS_MAX: usize = 6;
 const COLLISION_OMISSIONS: usize = 3;
 /// Only this many items of an instant decide where it starts.
 const ALIGNED_ITEMS_MAX: usize = 16;
+/// The share of a row that a grey column takes: usually, and if room is tight.
+const SILENCE_SHARE: f32 = 0.08;
+const TIGHT_SILENCE_SHARE: f32 = 0.05;
 /// The margin on each side of a grey column.
 const SILENCE_MARGIN_PX: f32 = 9.0;
+/// The time of a pass grows with the items and with those that each arrow passes. Beyond this sum, making room for
+/// every label would take many seconds.
+const WORK_MAX: usize = 12_000;
+/// The share of its length that a clock then gets on each side of its event. It may use both sides of the lane.
+const CLOCK_SHARE: f32 = 0.4;
 /// How far ahead of a pass the end of a row has to be known. No label is longer.
 const WALL_LEAD_PX: f32 = 600.0;
 
@@ -58,24 +69,34 @@ pub(crate) enum LabelRoom {
 }
 
 impl LabelRoom {
-    fn room(self) -> Room {
-        let (push_price, straightening_max) = match self {
-            LabelRoom::Tight => (5.0, 40.0),
-            LabelRoom::Readable => (1.4, 70.0),
-            LabelRoom::Ample => (0.5, 90.0),
+    /// From the most room to the least.
+    const ALL: [LabelRoom; 3] = [LabelRoom::Ample, LabelRoom::Readable, LabelRoom::Tight];
+
+    /// Its pass in which time takes no room.
+    fn shortest(self) -> Pass {
+        let (push_price, straightening_max, silence_share, slant_px) = match self {
+            LabelRoom::Tight => (5.0, 40.0, TIGHT_SILENCE_SHARE, SLANT_PX),
+            LabelRoom::Readable => (1.4, 70.0, SILENCE_SHARE, 13.0),
+            LabelRoom::Ample => (0.5, 90.0, SILENCE_SHARE, 20.0),
         };
-        Room {
-            push_price,
-            push_max: f32::MAX,
-            straightening_max,
+        Pass {
+            px_per_us: 0.0,
+            to_scale_us: f64::MAX,
+            silence_share,
+            slant_px,
+            room: Room {
+                push_price,
+                push_max: f32::MAX,
+                straightening_max,
+            },
         }
     }
 }
 
 /// The share of the length that times take at first. The rest is for the margins and for pushes.
 const TO_SCALE_FILL: f32 = 0.88;
-/// The share of the length that ample labels may fill. The rest shows how long things take.
-const AMPLE_FILL_MAX: f32 = 0.8;
+/// Marks keep enough distance if the whole axis shrinks by this share.
+const SHRINKING_MAX: f32 = 0.06;
 
 /// The settings of one pass from left to right.
 #[derive(Clone, Copy, Debug)]
@@ -83,18 +104,11 @@ struct Pass {
     px_per_us: f64,
     /// The longest interval that is drawn to scale. Longer ones shrink.
     to_scale_us: f64,
+    /// The share of a row that a grey column takes.
+    silence_share: f32,
+    /// The least extent of an arrow in time. A request and its reply are hard to tell apart if both are steep.
+    slant_px: f32,
     room: Room,
-}
-
-impl Pass {
-    /// The pass in which time takes no room.
-    fn shortest(room: Room) -> Pass {
-        Pass {
-            px_per_us: 0.0,
-            to_scale_us: f64::MAX,
-            room,
-        }
-    }
 }
 
 /// The result of a pass.
@@ -125,6 +139,8 @@ pub(crate) struct Spacing {
     row_px: f32,
     is_wrapped: bool,
     has_columns: bool,
+    /// The wording of a run that is too busy to make room for its labels.
+    busy_wording: Option<Wording>,
 }
 
 impl Spacing {
@@ -145,8 +161,10 @@ impl Spacing {
         let last_us = items.last().map_or(0, |item| item.at_us);
         // On screen, the axis should not shift when the user adds the first event. So it starts at
         // time 0 even if that event comes a few message delays later.
-        let on_screen_us = end_us.map_or(0.0, |_| SILENCE_DELAYS_MIN * times.delay_us());
-        let lead_max_us = on_screen_us.max(LEAD_SHARE_MAX * last_us as f64);
+        let mut lead_max_us = SILENCE_DELAYS_MIN * times.delay_us();
+        if end_us.is_none() {
+            lead_max_us = lead_max_us.min(LEAD_SHARE_MAX * last_us as f64);
+        }
         let has_short_lead =
             drawing.records.start == 0 && first_us > 0 && (first_us as f64) < lead_max_us;
         if items.is_empty() || has_short_lead {
@@ -172,7 +190,32 @@ impl Spacing {
                 };
             }
         }
+        let passed = spacing.arrows.iter().flatten().map(|[from, to]| to - from);
+        if spacing.items.len() + passed.sum::<usize>() > WORK_MAX {
+            spacing.keep_only_marks();
+            spacing.busy_wording = Some(view.selection.wording);
+        }
         spacing
+    }
+
+    /// Lets only the marks and their clocks ask for room. The other labels take what is left, when they are drawn.
+    fn keep_only_marks(&mut self) {
+        let mut clock_px = vec![0.0; self.chart.nodes.len()];
+        for label in std::mem::take(&mut self.chart.labels) {
+            if let (Subject::Clock(_), Anchor::Event { node, .. }, [form, ..]) =
+                (label.subject, label.anchor, &label.forms[..])
+            {
+                clock_px[node] = self.chart.turned(form.size).0;
+            }
+        }
+        for item in &mut self.items {
+            let nodes = std::mem::take(&mut item.nodes).into_iter();
+            item.half_width = nodes.fold(item.half_width, |half, node| {
+                half.max(CLOCK_SHARE * clock_px[node])
+            });
+        }
+        self.chart.nodes.clear();
+        self.chart.arrows.clear();
     }
 
     pub(super) fn of_items(draft: Draft, mut items: Vec<Item>) -> Spacing {
@@ -195,6 +238,7 @@ impl Spacing {
             delay_us: drawing.times().delay_us(),
             row_px: 1_000.0,
             is_wrapped: false,
+            busy_wording: None,
         }
     }
 
@@ -216,13 +260,17 @@ impl Spacing {
 
     /// The shortest length in which everything has its room.
     pub(crate) fn length_min(&self, label_room: LabelRoom) -> f32 {
-        self.place(Pass::shortest(label_room.room()), f32::MAX)
-            .length
+        self.place(label_room.shortest(), f32::MAX).length
     }
 
-    /// Whether that is at most `length`. A long run is not placed to its end.
-    pub(crate) fn fits(&self, label_room: LabelRoom, length: f32) -> bool {
-        self.place(Pass::shortest(label_room.room()), length).length <= length
+    /// Whether one row has at least this room for labels. More room can be shorter, where it saves a later
+    /// push. A long run is not placed to its end.
+    pub(crate) fn fits(&self, least: LabelRoom, length: f32) -> bool {
+        let mut rooms = LabelRoom::ALL
+            .into_iter()
+            .rev()
+            .skip_while(|room| *room != least);
+        rooms.any(|room| self.place(room.shortest(), length).length <= length)
     }
 
     /// The time that the intervals take whose width follows from their duration.
@@ -238,7 +286,10 @@ impl Spacing {
 
     /// The placement that is about to scale, if every label finds its place there.
     fn to_scale_within(&self, length: f32) -> Option<Placement> {
-        let mut pass = Pass::shortest(LabelRoom::Readable.room());
+        let mut pass = Pass {
+            slant_px: SLANT_PX,
+            ..LabelRoom::Readable.shortest()
+        };
         let untimed_px: f32 = (0..self.items.len())
             .map(|item| self.interval_px(item, pass))
             .sum();
@@ -261,6 +312,13 @@ impl Spacing {
             if placement.length <= length {
                 return Some(placement);
             }
+            // Another pass may push much more, so a little too much is better taken from everything.
+            if (1.0 - SHRINKING_MAX) * placement.length <= length
+                && !self.is_wrapped
+                && let Some(shorter) = self.rescaled(&placement, length)
+            {
+                return Some(shorter);
+            }
             timed_px -= placement.length - TO_SCALE_FILL * length;
         }
         None
@@ -268,19 +326,16 @@ impl Spacing {
 
     /// The best placement within a length, if time takes no room. `None` if even the tightest is longer.
     fn best_within(&self, length: f32) -> Option<Placement> {
-        // Ample labels that leave time no room are good only if the others have more faults.
-        let price = |it: &Placement| {
-            let is_full =
-                it.pass.room == LabelRoom::Ample.room() && it.length > AMPLE_FILL_MAX * length;
-            (it.faults.serious(), is_full)
-        };
         let mut best: Option<Placement> = None;
-        for label_room in [LabelRoom::Ample, LabelRoom::Readable, LabelRoom::Tight] {
-            let next = self.place(Pass::shortest(label_room.room()), length);
+        for label_room in LabelRoom::ALL {
+            let next = self.place(label_room.shortest(), length);
             let fitting = Some(next).filter(|next| next.length <= length);
-            best = best.into_iter().chain(fitting).min_by_key(price);
+            best = best
+                .into_iter()
+                .chain(fitting)
+                .min_by_key(|it| it.faults.serious());
             // With less room, more labels would stray.
-            if best.as_ref().is_some_and(|best| price(best) == (0, false)) {
+            if best.as_ref().is_some_and(|best| best.faults.is_clean()) {
                 break;
             }
         }
@@ -289,10 +344,11 @@ impl Spacing {
 
     /// What is wrong with that placement, and the share of the length that it takes.
     pub(crate) fn judge(&self, length: f32) -> Option<(Faults, f32)> {
-        let best = self
-            .to_scale_within(length)
-            .or_else(|| self.best_within(length));
-        let mut best = best?;
+        if self.busy_wording.is_some() {
+            return None;
+        }
+        let to_scale = self.to_scale_within(length);
+        let mut best = to_scale.or_else(|| self.best_within(length))?;
         if best.faults.is_clean() {
             best.faults.labels = self.faulty_labels(&best);
         }
@@ -301,7 +357,12 @@ impl Spacing {
 
     /// The position of each item if time takes no room, and the length that this takes.
     pub(super) fn place_closely(&self, room: Room) -> (Vec<f32>, f32) {
-        let placement = self.place(Pass::shortest(room), f32::MAX);
+        let pass = Pass {
+            room,
+            slant_px: SLANT_PX,
+            ..LabelRoom::Readable.shortest()
+        };
+        let placement = self.place(pass, f32::MAX);
         (placement.px, placement.length)
     }
 
@@ -324,7 +385,7 @@ impl Spacing {
                 px + stretch * (self.delay_us * pass.px_per_us) as f32
             }
             Interval::Silence if !self.has_columns => {
-                (self.row_px * 0.08).clamp(32.0, 92.0) + item.overhang
+                (self.row_px * pass.silence_share).clamp(32.0, 92.0) + item.overhang
             }
             _ if us <= pass.to_scale_us || item.interval == Interval::Expanded => {
                 (us * pass.px_per_us) as f32
@@ -348,11 +409,12 @@ impl Spacing {
         let due = Vec::from_iter(due);
         let forecast = |ends: &Option<[usize; 2]>| {
             ends.map_or(0.0, |[from, to]| due[to] - due[from])
-                .max(SLANT_PX)
+                .max(pass.slant_px)
         };
         let lanes = self.first_tracks.len();
         let mut state = PassState {
             spacing: self,
+            slant_px: pass.slant_px,
             sweep: Sweep::new(
                 &self.chart,
                 pass.room,
@@ -446,14 +508,15 @@ impl Spacing {
         fitting[0].pass.to_scale_us = to_scale_us;
         for _ in 0..PASSES_MAX {
             let [(low, short), (high, long)] = bounds;
-            if short >= (1.0 - SLACK_SHARE) * length
-                && (fitting[fitting.len() - 1].faults.total() <= shortest.faults.total()
-                    || short > length)
+            let is_no_worse = fitting[fitting.len() - 1].faults.total() <= shortest.faults.total();
+            if short > length || (low > 0.0 && short >= (1.0 - SLACK_SHARE) * length && is_no_worse)
             {
                 break;
             }
+            // Time first takes the place of pushes, so some of it may fit even if those fill the length.
+            let share_min = if low == 0.0 { FIRST_SHARE_MIN } else { 0.1 };
             let share = ((1.0 - SLACK_SHARE / 2.0) * length - short) / (long - short);
-            let next = place(low + (high - low) * f64::from(share.clamp(0.1, 0.95)));
+            let next = place(low + (high - low) * f64::from(share.clamp(share_min, 0.95)));
             bounds[usize::from(next.length > length)] = (next.pass.px_per_us, next.length);
             // A truer scale is worth a stray label, but none that is covered.
             if next.length <= length && next.faults.serious() <= shortest.faults.serious() {
@@ -474,16 +537,28 @@ impl Spacing {
         if placement.length >= length || self.is_wrapped {
             return Some(placement.clone());
         }
-        let factor = length / placement.length;
-        let mut longer = placement.clone();
-        longer.px.iter_mut().for_each(|px| *px *= factor);
-        longer.pass.px_per_us *= f64::from(factor);
-        longer.length = length;
-        (self.faulty_labels(&longer) <= placement.faults.labels).then_some(longer)
+        self.rescaled(placement, length)
     }
 
-    /// The labels without room in the finished picture, where they choose among events that cannot move.
+    fn rescaled(&self, placement: &Placement, length: f32) -> Option<Placement> {
+        let factor = length / placement.length;
+        let mut scaled = placement.clone();
+        scaled.px.iter_mut().for_each(|px| *px *= factor);
+        scaled.pass.px_per_us *= f64::from(factor);
+        scaled.length = length;
+        let finished = self.finished(&scaled);
+        // A band that was just long enough for its word must not shrink.
+        let has_room = finished.faulty_labels(&self.chart) <= placement.faults.labels
+            && (factor >= 1.0 || finished.stray_labels(&self.chart) <= placement.faults.strays);
+        has_room.then_some(scaled)
+    }
+
     fn faulty_labels(&self, placement: &Placement) -> usize {
+        self.finished(placement).faulty_labels(&self.chart)
+    }
+
+    /// The places in the finished picture, where the labels choose among events that cannot move.
+    fn finished(&self, placement: &Placement) -> placement::Placement {
         let mut xs = vec![f32::NAN; self.chart.nodes.len()];
         for (item, &px) in self.items.iter().zip(&placement.px) {
             item.nodes.iter().for_each(|&node| xs[node] = px);
@@ -494,25 +569,23 @@ impl Spacing {
                 xs[arrow.head] = xs[arrow.tail] + SLANT_PX;
             }
         }
-        place_among(&self.chart, xs, placement.length).faulty_labels(&self.chart)
+        place_among(&self.chart, &xs, placement.length)
     }
 
-    /// The scale with the most label room for a length. It is longer if even the least room needs more.
-    pub(crate) fn fit(&self, length: f32) -> AxisScale {
-        let tight = || self.place(Pass::shortest(LabelRoom::Tight.room()), f32::MAX);
-        let placement = self
-            .fill(length)
-            .unwrap_or_else(|| self.add_time(&tight(), length));
-        self.scale_of(&placement, length)
+    /// The scale with the most label room for a length. `None` if even the least room needs more.
+    pub(crate) fn fit(&self, length: f32) -> Option<AxisScale> {
+        let to_scale = self
+            .to_scale_within(length)
+            .and_then(|it| self.stretched(&it, length));
+        let placement =
+            to_scale.or_else(|| Some(self.add_time(&self.best_within(length)?, length)));
+        Some(self.scale_of(&placement?, length))
     }
 
-    /// The same, but a scale that is too long anyway is longer by `slack` than readable labels need.
-    pub(crate) fn fit_or_scroll(&self, length: f32, slack: f32) -> AxisScale {
-        let placement = self.fill(length).unwrap_or_else(|| {
-            let shortest = self.place(Pass::shortest(LabelRoom::Readable.room()), f32::MAX);
-            self.add_time(&shortest, shortest.length * slack)
-        });
-        self.scale_of(&placement, length)
+    /// The scale for a length that is too short. It is longer by `slack` than its labels need.
+    pub(crate) fn overflow(&self, length: f32, label_room: LabelRoom, slack: f32) -> AxisScale {
+        let shortest = self.place(label_room.shortest(), f32::MAX);
+        self.scale_of(&self.add_time(&shortest, shortest.length * slack), length)
     }
 
     /// A scale within a length that is too short for the labels, with the number that then find no room.
@@ -520,27 +593,21 @@ impl Spacing {
     pub(crate) fn squeeze(mut self, length: f32) -> Option<(usize, AxisScale)> {
         (self.chart.may_omit, self.chart.area.w) = (true, length);
         let placements = SQUEEZED_PUSHES.into_iter().filter_map(|push_max| {
-            let room = Room {
-                push_max,
-                ..LabelRoom::Tight.room()
-            };
-            let shortest = self.place(Pass::shortest(room), length);
+            let mut pass = LabelRoom::Tight.shortest();
+            pass.room.push_max = push_max;
+            let shortest = self.place(pass, length);
             let whole = (shortest.length <= length).then(|| self.add_time(&shortest, length))?;
-            Some((
-                COLLISION_OMISSIONS * whole.faults.collisions + self.faulty_labels(&whole),
-                whole,
-            ))
+            let finished = self.finished(&whole);
+            let curves = finished.paths.iter().filter(|path| path.len() > 2).count();
+            let crossed = finished
+                .placed(&self.chart)
+                .filter(|(_, place)| place.is_crossed());
+            let collisions = whole.faults.collisions + crossed.count();
+            let omissions = finished.faulty_labels(&self.chart) + curves;
+            Some((COLLISION_OMISSIONS * collisions + omissions, whole))
         });
         let (omissions, best) = placements.min_by_key(|(omissions, _)| *omissions)?;
         (omissions <= SQUEEZED_OMISSIONS_MAX).then(|| (omissions, self.scale_of(&best, length)))
-    }
-
-    /// `None` if the length is too short.
-    fn fill(&self, length: f32) -> Option<Placement> {
-        let to_scale = self
-            .to_scale_within(length)
-            .and_then(|it| self.stretched(&it, length));
-        to_scale.or_else(|| Some(self.add_time(&self.best_within(length)?, length)))
     }
 
     /// Gives the room that a placement leaves of a length to the time.
@@ -568,15 +635,17 @@ impl Spacing {
             silences: self.silences(px),
             records: self.records.clone(),
             is_to_scale: placement.pushed < 1.0 && pass.to_scale_us == f64::MAX,
-            squeezed_for: None,
+            squeezed_for: self.busy_wording,
         }
     }
 
     /// Each record's position, given each item's. The items that only mark the start and the end of
     /// the axis are left out.
     fn positions(&self, px: &[f32]) -> Vec<(RecordId, f32)> {
-        let has_record =
-            |item: &Item| item.id != RecordId::MAX && (item.id > 0 || !item.nodes.is_empty());
+        let has_record = |item: &Item| {
+            item.id != RecordId::MAX
+                && (item.id > 0 || !item.nodes.is_empty() || !item.lanes.is_empty())
+        };
         let placed = self
             .items
             .iter()
@@ -655,6 +724,7 @@ impl Spacing {
 /// The state of one pass from left to right.
 struct PassState<'a> {
     spacing: &'a Spacing,
+    slant_px: f32,
     sweep: Sweep<'a>,
     /// For each lane, the right edge of its last mark or chip.
     lane_edges: Vec<f32>,
@@ -721,7 +791,7 @@ impl PassState<'_> {
         let distances = item
             .distances
             .iter()
-            .map(|&(earlier, px)| self.px[earlier] + px);
+            .map(|&(earlier, px)| self.px[earlier] + px.max(self.slant_px));
         let mut least = distances.fold(0.0, f32::max);
         for lane in item.lanes.clone() {
             // The marks of one process stay in order, even on different tracks.
@@ -736,12 +806,15 @@ impl PassState<'_> {
         least
     }
 
-    /// A heading or a row of chips moves to the next row if it would straddle two.
+    /// A heading, a box or a row of chips moves to the next row if it would straddle two.
     fn within_row(&self, item: &Item, px: f32) -> f32 {
         let Spacing {
             row_px, is_wrapped, ..
         } = *self.spacing;
-        let reach = item.heading_px.max(item.half_width + item.trail);
+        let reach = item
+            .heading_px
+            .max(item.box_px)
+            .max(item.half_width + item.trail);
         match is_wrapped && reach < row_px / 2.0 {
             true => {
                 px.max(((px + reach) / row_px).floor() * row_px + MARGIN_PX.max(item.half_width))
@@ -754,10 +827,9 @@ impl PassState<'_> {
         // Each row draws a range of records, so no item may stay behind in the row before.
         let earliest = earliest.max(self.row_start);
         let mut px = self.within_row(item, earliest.max(self.least_position(item)));
-        if let Some(&node) = item
-            .nodes
-            .first()
-            .filter(|_| self.spacing.is_wrapped && item.trail > 0.0)
+        if let Some(&node) = item.nodes.first()
+            && self.spacing.is_wrapped
+            && item.trail + item.box_px > 0.0
         {
             let pushed = self.sweep.demand(node, px);
             px = self.within_row(item, pushed);

@@ -71,8 +71,18 @@ impl Drawing<'_> {
 
     /// The label of an arrow that has none where a box at one of its ends says what it carries.
     pub(crate) fn label_without_box(&self, drawn: &Transmission) -> String {
-        self.words
-            .label(&self.run.display_message_label(drawn.arrow.message))
+        // A message that leaves a box at its end carries what the footnote says.
+        let starts = self.bands(drawn.lanes[0]);
+        let earlier = starts.partition_point(|start| start.record <= drawn.arrow.origin);
+        let footnote = match &starts[..earlier] {
+            [.., last_box, end] if end.band.is_none() => last_box
+                .band
+                .as_ref()
+                .and_then(|band| band.footnote.clone()),
+            _ => None,
+        };
+        let label = footnote.unwrap_or_else(|| self.run.display_message_label(drawn.arrow.message));
+        self.words.label(&label)
     }
 
     /// What the lab calls its chips, strokes and bands.

@@ -81,8 +81,8 @@ impl Drawing<'_> {
             {
                 ""
             }
-            // A row for each of a follower's terms would add nothing.
-            Some(band) if band.hue == Hue::Grey && self.selection.wants_rows => {
+            // A word for each of a follower's terms would add nothing.
+            Some(band) if band.hue == Hue::Grey => {
                 self.selection.wording.max(Wording::Brief).of_state(band)
             }
             Some(band) => self.selection.wording.of_state(band),

@@ -3,6 +3,7 @@
 use super::Drawing;
 use crate::select::selection::Selection;
 use crate::select::source::Source;
+use crate::select::steps::KeyEvent;
 use lightcone_trace::RecordId;
 
 /// Later ones mostly follow from these, and each takes a row from the lanes.
@@ -18,6 +19,12 @@ pub(crate) struct Violation {
     pub(crate) rule: String,
     /// What has gone wrong. Empty if only the rule can say that.
     pub(crate) explanation: String,
+}
+
+impl Violation {
+    pub(crate) fn verdict(&self) -> String {
+        format!("The rule “{}” is violated.", self.rule)
+    }
 }
 
 impl Source<'_> {
@@ -40,7 +47,7 @@ impl Source<'_> {
             id: None,
             culprit: None,
             rule: spec.plain_name(rule),
-            explanation: String::new(),
+            explanation: "Waiting longer would not help.".into(),
         });
         happened.chain(eventual).collect()
     }
@@ -83,6 +90,16 @@ impl Drawing<'_> {
     /// The violations before the cursor, and the one in the end.
     pub(crate) fn violations(&self) -> Vec<Violation> {
         Source::new(self.run, self.index).violations(self.selection)
+    }
+
+    /// Names the rule that is violated at an author's step, whose sentences say only what has gone wrong.
+    pub(crate) fn verdict_at(&self, event: &KeyEvent) -> Option<String> {
+        if event.is_automatic() || !self.is_violation(event.id) {
+            return None;
+        }
+        let stated = Source::new(self.run, self.index).stated_violations(self.selection);
+        let violation = stated.iter().find(|found| found.id == Some(event.id))?;
+        Some(self.words.sentences(&violation.verdict()))
     }
 
     /// The records of all violations, also of those after the cursor.
