@@ -103,6 +103,8 @@ impl RunRow<'_> {
 
         let area = self.painter.spot_rect(spot);
         let mut node = match (&spot.chip, spot.pin) {
+            // The tip of a mark that is stacked beside its lane must not reach the word there.
+            (None, _) if y != self.lane_y(spot.lane) => Node::disc(y, 0.55 * area.w),
             (None, _) => Node::disc(y, 0.45 * area.w),
             (Some(_), Some((_, pin_y))) => Node::disc(pin_y, self.painter.mark_radius()),
             (Some(_), None) => Node::point(y),
@@ -195,7 +197,7 @@ impl RunRow<'_> {
             if self.is_draft {
                 area.w += band.box_length_min() - (band.to - band.from);
             } else {
-                sketch.add_fixture(Part::Body, Footprint::of_rect(area));
+                sketch.add_box(&self.painter, area);
             }
             if let (Some(node), Some(footnote)) = (start, &band.hint.footnote) {
                 self.add_footnote(sketch, node, area, footnote);

@@ -15,6 +15,8 @@ use std::collections::BTreeMap;
 const LABELLED_ARROWS_MAX: usize = 400;
 /// The room that the cross of a lost message takes.
 const CROSS_RADIUS: f32 = 4.5;
+/// The room at both ends of a turned word. Upright texts keep none above or below themselves.
+const TURNED_GAP_PX: f32 = 3.0;
 /// The price of leaving out the label of an arrow or a band that is partly out of view.
 const CUT_OFF: f32 = 150.0;
 
@@ -83,6 +85,16 @@ impl Sketch {
         self.add_node(Node::with(0.0, part, shape), 0.0, None);
     }
 
+    /// Adds a box with a word along the axis.
+    pub(crate) fn add_box(&mut self, painter: &Painter, area: Rect) {
+        let gap = if painter.is_vertical() {
+            TURNED_GAP_PX
+        } else {
+            0.0
+        };
+        self.add_fixture(Part::Body, Footprint::of_rect(area).padded(gap, 0.0));
+    }
+
     pub(crate) fn add_line(&mut self, [from, to]: [Point; 2]) {
         self.add_fixture(Part::Line, Footprint::of_segment(from, to, 2.0));
     }
@@ -137,7 +149,12 @@ impl Sketch {
                 follows_axis: true,
             },
         });
-        self.chart.add_states(words, |forms| forms.truncate(1));
+        self.chart.add_states(words, |forms| {
+            forms.truncate(1);
+            if painter.is_vertical() {
+                forms[0].size.0 += 2.0 * TURNED_GAP_PX;
+            }
+        });
     }
 
     /// Gives the labels their places, and the arrows their paths.

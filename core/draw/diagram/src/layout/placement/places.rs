@@ -56,6 +56,8 @@ const GAPS_TRIED: usize = 8;
 const ARROWS_TRIED: usize = 5;
 /// The room between a label and the mark or the band that it stands beside.
 const BESIDE_PX: f32 = 2.5;
+/// How far the tip of a mark stands out of a thin band.
+const MARK_REACH_PX: f32 = 6.0;
 /// How far a label of an event may move in time, as a share of its length and in pixels, with the price.
 const SHIFTS: [(f32, f32, f32); 5] = [
     (0.0, 0.0, 0.0),
@@ -344,7 +346,7 @@ impl Board<'_> {
         }
 
         // Level with the mark, the word is clear of the arrows that leave from there.
-        let reach = self.reach_of(start, y) + BESIDE_PX + breadth / 2.0;
+        let reach = self.reach_of(start, y).max(MARK_REACH_PX) + BESIDE_PX + breadth / 2.0;
         let first = start_x.max(area.x + length / 2.0);
         for (side, _) in [-1.0, 1.0]
             .into_iter()

@@ -95,7 +95,7 @@ impl LabelRoom {
 
 /// The share of the length that times take at first. The rest is for the margins and for pushes.
 const TO_SCALE_FILL: f32 = 0.88;
-/// Marks keep enough distance if the whole axis shrinks by this share.
+/// The share by which the whole axis may shrink, if all labels then keep their places.
 const SHRINKING_MAX: f32 = 0.06;
 
 /// The settings of one pass from left to right.
@@ -544,6 +544,9 @@ impl Spacing {
         let factor = length / placement.length;
         let mut scaled = placement.clone();
         scaled.px.iter_mut().for_each(|px| *px *= factor);
+        if factor < 1.0 {
+            self.keep_marks_apart(&mut scaled.px);
+        }
         scaled.pass.px_per_us *= f64::from(factor);
         scaled.length = length;
         let finished = self.finished(&scaled);
@@ -551,6 +554,22 @@ impl Spacing {
         let has_room = finished.faulty_labels(&self.chart) <= placement.faults.labels
             && (factor >= 1.0 || finished.stray_labels(&self.chart) <= placement.faults.strays);
         has_room.then_some(scaled)
+    }
+
+    /// Restores the least distance between the marks of each lane, after the axis has shrunk.
+    fn keep_marks_apart(&self, positions: &mut [f32]) {
+        let mut least = vec![0.0_f32; self.first_tracks.len()];
+        let mut host_px = 0.0;
+        for (item, px) in self.items.iter().zip(positions) {
+            if item.is_attached {
+                *px = px.max(host_px);
+            } else if !item.lanes.is_empty() {
+                let lanes = &mut least[item.lanes.clone()];
+                *px = lanes.iter().fold(*px, |px, least| px.max(*least));
+                lanes.fill(*px + MARK_SPACING);
+                host_px = *px;
+            }
+        }
     }
 
     fn faulty_labels(&self, placement: &Placement) -> usize {
