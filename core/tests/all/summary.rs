@@ -205,10 +205,10 @@ fn of_the_heartbeats_only_the_last_before_a_crash_is_drawn() {
         .arrows
         .iter()
         .filter(|arrow| index.is_routine_message(arrow.message));
-    assert_eq!(
-        routine.map(|arrow| Some(arrow.origin)).collect::<Vec<_>>(),
-        [last; 4]
-    );
+    // It is the one whose receiver times out.
+    let ends = routine.map(|arrow| (Some(arrow.origin), run.names()[usize::from(trace.message(arrow.message).to)].to_string()));
+    assert_eq!(Vec::from_iter(ends), [(last, "S5".into())]);
+    assert!(scene_texts(&scene).contains(&"One election"));
 }
 
 #[test]

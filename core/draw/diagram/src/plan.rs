@@ -49,6 +49,13 @@ pub fn plan(run: &Run, index: &DiagramIndex, story: &Arc<Story>, choices: &Choic
         .then(|| one_row(&selector, &summary))
         .flatten();
     summary.wording = wording.unwrap_or_default();
+    if wording.is_some()
+        && let Some(mut folded) = selector.summary_after_opening()
+        && let Some(wording) = one_row(&selector, &folded)
+    {
+        folded.wording = wording;
+        summary = folded;
+    }
     let has_rows = choices.detail.has_rows()
         || (choices.detail == DetailLevel::Automatic
             && wording.is_none()

@@ -76,8 +76,8 @@ fn RuleList(props: &ControlProps) -> Html {
             if let Some(rule) = eventual {
                 <p class="assumption">
                     { format!(
-                        "The rule “{}” is violated in the end. To check it, clear all faults and \
-                         run until idle.",
+                        "The rule “{}” is violated. Waiting longer would not help. To see that, \
+                         clear all faults and run until idle.",
                         spec.plain_name(rule),
                     ) }
                 </p>

@@ -211,7 +211,7 @@ fn status_text(session: &Session) -> String {
         None => match RulesVerdict::of(run) {
             RulesVerdict::AllHold => "✓ No rule is violated in this run so far.".into(),
             RulesVerdict::ViolatedInTheEnd(rule) => format!(
-                "The rule “{}” is violated in the end.",
+                "The rule “{}” is violated. Waiting longer would not help.",
                 identifier_to_words(rule)
             ),
             _ => "No rule is violated so far. Liveness has not been checked yet.".into(),

@@ -294,13 +294,13 @@ impl<'a> Fitter<'a> {
                 .scale
                 .as_ref()
                 .is_some_and(|scale| scale.length() as f32 > room + 1.0);
-            let missing = match self.has_clocks() {
-                true => lay_out(self.source, &view).clockless,
-                false => 0,
-            };
-            let misleading = match is_slide {
-                true => self.figure(&view).defects().misleading(),
-                false => 0,
+            let (missing, misleading) = if is_slide {
+                let figure = self.figure(&view);
+                (figure.scene.clockless, figure.defects().misleading())
+            } else if self.has_clocks() {
+                (lay_out(self.source, &view).clockless, 0)
+            } else {
+                (0, 0)
             };
             let flaws = (overflows, missing > 0, misleading);
             if flaws == (false, false, 0) {

@@ -28,7 +28,7 @@ pub(crate) use notes::explain_vectors;
 pub(crate) use omissions::Omission;
 pub(crate) use partitions::Side;
 pub(crate) use states::State;
-pub(crate) use violations::Violation;
+pub(crate) use violations::{Violation, verdict_on};
 
 use crate::index::DiagramIndex;
 use crate::index::causes::trigger_of;

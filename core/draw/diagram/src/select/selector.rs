@@ -92,6 +92,13 @@ impl<'a> Selector<'a> {
         self.finish(self.base.clone())
     }
 
+    /// The summary with a fold for the opening round, such as the first election, if its author does not tell that.
+    pub(crate) fn summary_after_opening(&self) -> Option<Selection> {
+        let is_untold = self.untold().first()?.steps == (0..1);
+        (is_untold && self.opens_with_round() && !self.needs_summary())
+            .then(|| self.finish(self.planned(StepDetail::Arrows)))
+    }
+
     /// The summary of the steps, in rows.
     pub(crate) fn summary_in_rows(&self) -> Selection {
         self.finish_rows(self.base.clone())
@@ -99,6 +106,17 @@ impl<'a> Selector<'a> {
 
     /// What the steps tell, in rows.
     pub(crate) fn steps_in_rows(&self, closed_detail: StepDetail) -> Selection {
+        let mut selection = self.planned(closed_detail);
+        if self.joins_subject() && selection.lanes.order.is_empty() {
+            // With the group between its clients, fewer arrows cross a lane.
+            let clients = clients_of(self.run, &self.index.hints.run.groups[0].members);
+            selection.lanes.order = Vec::from_iter(clients.iter().copied().take(clients.len() / 2));
+        }
+        self.finish_rows(selection)
+    }
+
+    /// The base with a plan of what the steps tell.
+    fn planned(&self, closed_detail: StepDetail) -> Selection {
         let request = PlanRequest {
             story: self.story,
             open: &self.open_steps(),
@@ -113,13 +131,7 @@ impl<'a> Selector<'a> {
         let plan = OverviewPlan::new(self.run, self.index, &request);
         selection.told.retain(|&id| !plan.is_folded(id));
         selection.plan = Some(Arc::new(plan));
-
-        if self.joins_subject() && selection.lanes.order.is_empty() {
-            // With the group between its clients, fewer arrows cross a lane.
-            let clients = clients_of(self.run, &self.index.hints.run.groups[0].members);
-            selection.lanes.order = Vec::from_iter(clients.iter().copied().take(clients.len() / 2));
-        }
-        self.finish_rows(selection)
+        selection
     }
 
     /// Leaves out what lies before and after an author's steps, unless a plan gives that a row of its
@@ -272,15 +284,20 @@ impl<'a> Selector<'a> {
         };
         let landmarks = self.index.landmarks();
         let is_undisturbed = landmarks.first().is_some_and(|&id| id > first.told_until);
-        let mut episodes = first.episodes.iter().map(|&id| log.episode(id));
         !self.is_authored()
             && self.choices.detail != DetailLevel::Steps
             && is_undisturbed
-            && episodes.any(|episode| episode.round.is_some())
+            && self.opens_with_round()
             && log.episodes().iter().any(|episode| {
                 episode.request.is_some()
                     || (episode.round.is_some() && episode.first > first.told_until)
             })
+    }
+
+    fn opens_with_round(&self) -> bool {
+        let Story { steps, log, .. } = &**self.story;
+        let mut episodes = steps.iter().take(1).flat_map(|first| &first.episodes);
+        episodes.any(|&id| log.episode(id).round.is_some())
     }
 
     fn has_repetition(&self) -> bool {

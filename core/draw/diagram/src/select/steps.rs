@@ -1,5 +1,6 @@
 //! Finds a scenario's steps in its run.
 
+use super::drawing::verdict_on;
 use crate::index::DiagramIndex;
 use lightcone_base::format::{pluralize, shorten};
 use lightcone_base::sort::sort_by_key;
@@ -322,11 +323,8 @@ impl ResolvedSteps {
         if let Some(first) = violations.first()
             && !is_described
         {
-            let sentence = format!(
-                "The rule “{}” is violated. {}",
-                run.scenario().lab.spec().plain_name(first.rule),
-                first.explain
-            );
+            let rule = run.scenario().lab.spec().plain_name(first.rule);
+            let sentence = format!("{} {}", verdict_on(&rule), first.explain);
             let step = Step {
                 event: "violation".into(),
                 says: sentence,

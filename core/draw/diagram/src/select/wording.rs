@@ -1,6 +1,6 @@
 //! Chooses among the wordings that a lab gives each label, which are sorted from the longest on.
 
-use lightcone_trace::hints::{BandHint, Hue};
+use lightcone_trace::hints::{BandHint, BandShape, Hue};
 
 /// How briefly a run's messages and states are named. Every size but a phone's gets the same words.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -57,6 +57,8 @@ impl Wording {
             Wording::Narrow if has_number || band.hue == Hue::Grey => shortest,
             Wording::Full | Wording::Usual | Wording::Narrow => longest,
             Wording::Brief | Wording::Short if has_number => longest,
+            // A box stands for messages, and is named as fully as they are.
+            Wording::Brief if band.shape == BandShape::Solid => longest,
             Wording::Brief | Wording::Short | Wording::Shortest => shortest,
         }
     }

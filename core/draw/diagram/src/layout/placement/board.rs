@@ -26,6 +26,8 @@ const CROWDED: f32 = 8.0;
 /// An upright label just above or below another, which would read as its second line.
 const STACKED: f32 = 60.0;
 const ON_LINE: f32 = 40.0;
+/// A step's number with a foreign arrow between it and its event.
+const CUT_OFF_NUMBER: f32 = 36.0;
 /// The free room at both ends of a text: before another text, a mark and an arrow.
 const TEXT_GAP: f32 = 7.0;
 const MARK_GAP: f32 = 2.0;
@@ -174,6 +176,8 @@ pub(super) struct Board<'a> {
     /// Labels stay within this.
     pub(super) area: Rect,
     pub(super) placement: Placement,
+    /// Whether all nodes have their positions.
+    pub(super) is_final: bool,
     /// For each arrow, whether it is on the board. Until then its path is empty, or a forecast.
     pub(super) has_landed: Vec<bool>,
     inks: FootprintIndex<Ink>,
@@ -189,6 +193,7 @@ pub(super) fn place_by_kind(chart: &Chart, xs: Vec<f32>, end: f32) -> Placement 
     let mut board = Board::new(chart);
     board.area.w = end - board.area.x;
     board.placement.xs = xs;
+    board.is_final = true;
     for node in 0..chart.nodes.len() {
         board.add_node(node);
     }
@@ -246,6 +251,7 @@ impl<'a> Board<'a> {
                 paths: vec![Vec::new(); chart.arrows.len()],
                 places: vec![None; chart.labels.len()],
             },
+            is_final: false,
             has_landed: vec![false; chart.arrows.len()],
             inks: FootprintIndex::new(Orientation::Right).ending_at(chart.area.right()),
             walls: Vec::new(),
@@ -728,15 +734,20 @@ impl<'a> Board<'a> {
         }
     }
 
-    /// The line from a number to its event must not strike through another label.
+    /// The line from a number to its event must not strike through another label, and should cross no arrow.
     fn leader_price(&self, label: usize, place: &Place, node: usize) -> f32 {
         let number = self.chart.pivot_of(&self.chart.labels[label], place);
         let line = Footprint::of_segment(number, self.point_of(node), 1.0);
+        let mut is_cut_off = false;
         let is_struck = self.inks.any_overlapping(&line, |_, ink| {
+            if let Ink::Arrow(arrow) = ink {
+                let arrow = self.chart.arrows[arrow];
+                is_cut_off |= !arrow.is_guide && arrow.tail != node && arrow.head != node;
+            }
             self.label_of(ink) != Some(label)
                 && self.area_of(ink).is_some_and(|area| area.overlaps(&line))
         });
-        AMBIGUOUS_NOTE * f32::from(is_struck)
+        AMBIGUOUS_NOTE * f32::from(is_struck) + CUT_OFF_NUMBER * f32::from(is_cut_off)
     }
 
     fn is_nearest_arrow(&self, label: usize, place: &Place) -> bool {

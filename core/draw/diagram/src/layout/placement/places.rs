@@ -24,6 +24,9 @@ const SLANTED_OVER_LANE: [f32; 2] = [1.2, 0.3];
 /// For each pixel by which a message's label is further from the sender: upright, and along the arrow.
 const FAR_FROM_SENDER: f32 = 0.2;
 const FAR_ALONG_ARROW: f32 = 0.07;
+/// An upright label within this distance of its arrow's head, and its price. It rather changes sides, but that
+/// is no reason to move an event.
+const AT_HEAD: (f32, f32) = (20.0, 18.0);
 /// For each pixel between an upright label and the middle between two lanes. Labels then line up.
 const OFF_MIDDLE: f32 = 0.35;
 /// For each pixel by which a label is longer than its arrow.
@@ -210,7 +213,11 @@ impl Board<'_> {
             let ends = [from.1, to.1];
             self.visit_stations(ends, &mut |share, off_middle| {
                 let from_sender = if is_loop { share - 0.5 } else { share };
-                let price = base + off_middle + FAR_FROM_SENDER * from_sender.abs() * length * sine;
+                let is_at_head = self.is_final && share > 0.5 && (1.0 - share) * length < AT_HEAD.0;
+                let price = base
+                    + off_middle
+                    + FAR_FROM_SENDER * from_sender.abs() * length * sine
+                    + AT_HEAD.1 * f32::from(is_at_head);
                 if price < search.limit {
                     self.offer_beside(search, candidate, station(path, share), ends, price);
                 }

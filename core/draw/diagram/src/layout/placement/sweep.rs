@@ -214,17 +214,11 @@ impl<'a> Sweep<'a> {
         Faults {
             collisions: self.collisions,
             labels: labels
-                .clone()
                 .filter(|&label| self.board.price_of(label) >= CROSSED)
                 .count(),
             curves: self.curves,
-            strays: labels.filter(|&label| self.has_strayed(label)).count(),
+            strays: self.board.placement.stray_labels(self.board.chart),
         }
-    }
-
-    fn has_strayed(&self, label: usize) -> bool {
-        self.board.chart.labels[label].is_needed()
-            && (STRAY..CROSSED).contains(&self.board.price_of(label))
     }
 
     /// Lets the labels that reach beyond the last node turn inwards, where that costs little. Returns how far

@@ -23,8 +23,12 @@ pub(crate) struct Violation {
 
 impl Violation {
     pub(crate) fn verdict(&self) -> String {
-        format!("The rule “{}” is violated.", self.rule)
+        verdict_on(&self.rule)
     }
+}
+
+pub(crate) fn verdict_on(rule: &str) -> String {
+    format!("The rule “{rule}” is violated.")
 }
 
 impl Source<'_> {
