@@ -54,8 +54,9 @@ test('typing in a script', async ({ page }) => {
 
 test("Raft's first experiment", async ({ page }) => {
   await start(page, '#lab=raft-lock');
-  const before = performance.now();
   await choose(page, 'Tools', 'Experiment');
+  const before = performance.now();
+  await choose(page, 'Examples', 'How long is there no leader?');
   await page.waitForFunction(() => document.body.textContent.includes('Finished 300 of 300 runs.'));
   console.log(`300 runs in ${((performance.now() - before) / 1000).toFixed(1)} s   (aim: at most 10)`);
 });

@@ -63,7 +63,7 @@ test('the tutorial', async ({ page }) => {
   await saveExport(page);
 
   await headerCommand(page, 'Export…');
-  await button(dialog, 'Report…').click();
+  await button(dialog, 'Add to report').click();
   await dialog.getByLabel('Your name').fill('Ada');
   await downloadOf(page, () => button(dialog, 'Save PDF').click());
 });
@@ -97,6 +97,7 @@ test('a comparison', async ({ page }) => {
 test('an experiment', async ({ page }) => {
   await start(page, '#lab=total-order');
   await choose(page, 'Tools', 'Experiment');
+  await choose(page, 'Examples', 'What does one multicast cost?');
   await expect(page.getByText(/^Finished (\d+) of \1 runs/)).toBeVisible();
   await capture(page, 'experiment-screen');
 });
@@ -133,8 +134,12 @@ test('a report', async ({ page }) => {
   await start(page, '#lab=vector-clocks&scenario=textbook');
   await toEnd(page);
   await headerCommand(page, 'Export…');
-  await button(page, 'Report…').click();
+  await button(page, 'Add to report').click();
   const dialog = page.getByRole('dialog', { name: 'Report' });
+  await dialog.getByLabel('Title').fill('Homework 2: vector clocks');
+  await button(dialog, 'Add a paragraph before Figure 1').click();
+  await page.keyboard.type('In Figure 1, a3 and c2 are **concurrent**: neither clock is smaller in every component.');
+  await expect(region(page, 'Preview')).toContainText('every component');
   await dialog.getByLabel('Your name').fill('Ada Lovelace');
   await expect(region(page, 'Preview')).toContainText('Ada Lovelace');
   await capture(page, 'report', dialog);

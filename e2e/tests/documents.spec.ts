@@ -5,9 +5,10 @@ import { expect, test } from '../fixtures.ts';
 import { atEnd, downloadOf, place, ready, records, start, text } from '../helpers.ts';
 import { button, headerCommand } from '../screen.ts';
 
-async function openReport(page: Page): Promise<void> {
-  await headerCommand(page, 'Export…');
-  await button(page, 'Report…').click();
+async function addRun(page: Page): Promise<void> {
+  await headerCommand(page, 'Report');
+  await button(page, 'Add the open run with its table').click();
+  await page.getByText('Questions about its events').last().click();
 }
 
 async function saved(page: Page, name: string): Promise<string> {
@@ -24,7 +25,7 @@ test('a report answers questions, survives a reload and is saved with its link',
     await page.keyboard.down('Shift');
   }
   await page.keyboard.up('Shift');
-  await openReport(page);
+  await addRun(page);
   const dialog = page.getByRole('dialog', { name: 'Report' });
   await dialog.getByRole('button', { name: 'Add question' }).click();
   await dialog.getByLabel('First event').selectOption({ index: 0 });
@@ -36,8 +37,10 @@ test('a report answers questions, survives a reload and is saved with its link',
   await expect(dialog).toHaveCount(0);
   await page.reload();
   await ready(page);
-  await openReport(page);
-  await expect(dialog.getByRole('group', { name: 'Questions' }).getByRole('listitem')).toContainText(['No, they are concurrent', 'Is a1 → a2? Yes.']);
+  await headerCommand(page, 'Report');
+  await dialog.getByText('Questions about its events').click();
+  await dialog.getByLabel('Appendix').selectOption('The figures’ scripts and links');
+  await expect(dialog.getByRole('group').getByRole('listitem')).toContainText(['No, they are concurrent', 'Is a1 → a2? Yes.']);
   const preview = dialog.getByRole('region', { name: 'Preview' });
   await expect(preview).toContainText('Zoë 李 <b>');
   // Once in the figure and once in the table.
@@ -49,14 +52,15 @@ test('a report answers questions, survives a reload and is saved with its link',
 
   await page.keyboard.press('Escape');
   await start(page, '#lab=raft-lock');
-  await openReport(page);
-  await dialog.getByRole('textbox', { name: 'Heading' }).fill('Election');
-  await button(dialog, 'Move section 2 up').click();
-  await expect(preview).toContainText(/1\. Election.*2\. The textbook example/s);
-  await button(dialog, '2. The textbook example').click();
-  await expect(preview.getByText('2. The textbook example')).toBeInViewport();
-  await dialog.getByRole('checkbox', { name: 'End each section with its link' }).uncheck();
-  await expect(preview).not.toContainText('Open the run');
+  await addRun(page);
+  await expect(preview.getByText('Figure 2.')).toBeAttached();
+  await button(dialog, 'Add a paragraph before Figure 1').click();
+  await page.keyboard.type('Figure 2 has an **election**.');
+  await expect(preview).toContainText('Figure 2 has an');
+  await button(dialog, 'Move Figure 2 up').click();
+  await expect(button(dialog, 'Move Figure 1 up')).toBeFocused();
+  await expect(dialog.getByRole('textbox', { name: 'Paragraph 1' })).toHaveValue('Figure 1 has an **election**.');
+  await expect(preview).toContainText(/Figure 1\.Five servers elect a leader.*Figure 2\.The textbook example/s);
 });
 
 test('a class gets a sheet each and one key from typed names, CSV or a workbook, and a wrong file loses nothing', async ({ page }) => {

@@ -28,7 +28,7 @@ test('Export… starts with the figure of the steps, and saves pictures at the c
   expect(await controls.count()).toBeLessThanOrEqual(16);
   await expect(dialog.getByRole('img', { name: 'Export preview' })).toBeVisible();
   const download = await saveExport(page);
-  expect(download.suggestedFilename()).toBe('vector-clocks-page.png');
+  expect(download.suggestedFilename()).toBe('who-knows-what-page.png');
   // The same figure as SVG has text that can be read.
   const words = await page.evaluate(
     (source) => [...new DOMParser().parseFromString(source, 'image/svg+xml').querySelectorAll('text')].map((t) => t.textContent).join(''),
@@ -44,7 +44,7 @@ test('Export… starts with the figure of the steps, and saves pictures at the c
   for (const name of ['PNG', 'Visible part', 'As on screen', '2×']) await chooseExport(dialog, name);
   for (const name of ['Title', 'Settings', 'Sentences']) await dialog.getByRole('checkbox', { name }).uncheck();
   const png = await saveExport(page);
-  expect(png.suggestedFilename()).toBe('textbook.png');
+  expect(png.suggestedFilename()).toBe('the-textbook-example.png');
   const bytes = await readFile(await png.path());
   expect([...bytes.subarray(0, 8)]).toEqual([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a]);
   const seen = await page.evaluate(async (base64) => {
@@ -72,7 +72,7 @@ test('a figure that is too tall for half a page says so, and its PDF has several
   await expect(dialog.locator('figcaption')).toContainText(/The figure is \d+ mm tall, which is more than 120 mm; step.* would fit/);
   await chooseExport(dialog, 'PDF');
   const download = await saveExport(page);
-  expect(download.suggestedFilename()).toBe('figure-8-half.pdf');
+  expect(download.suggestedFilename()).toBe('figure-8-a-to-d-half.pdf');
   expect((await text(download)).match(/\/MediaBox/g)?.length).toBeGreaterThan(1);
 });
 
@@ -136,7 +136,7 @@ test('words are changed by a click in the preview, and the sentences are copied 
 test('a run is saved in several formats, and files open from the menu or by a drop', { tag: '@full-phone' }, async ({ page }) => {
   const before = await byHand(page);
   const download = await save(page, 'SVG', 'Visible part', 'As on screen', 'Print');
-  expect(download.suggestedFilename()).toBe('textbook.svg');
+  expect(download.suggestedFilename()).toBe('the-textbook-example.svg');
   const svg = await text(download);
   const parsed = await page.evaluate((source) => {
     const doc = new DOMParser().parseFromString(source, 'image/svg+xml');
@@ -152,8 +152,8 @@ test('a run is saved in several formats, and files open from the menu or by a dr
   expect(parsed.texts).toEqual(expect.arrayContaining(['P1', 'P2', 'P3', expect.stringMatching(/^m\d$/)]));
   expect(parsed.lines).toBeGreaterThan(10);
   expect((JSON.parse(parsed.scenario) as { acts: unknown[] }).acts).toHaveLength(10);
-  expect((await save(page, 'JSON lines', 'Whole run')).suggestedFilename()).toBe('textbook.jsonl');
-  expect((await save(page, 'Scenario')).suggestedFilename()).toBe('textbook.lightcone.json');
+  expect((await save(page, 'JSON lines', 'Whole run')).suggestedFilename()).toBe('the-textbook-example.jsonl');
+  expect((await save(page, 'Scenario')).suggestedFilename()).toBe('the-textbook-example.lightcone.json');
 
   // A corrected file can be opened under the same name.
   await openFile(page, 'mine.json', '{');

@@ -48,7 +48,7 @@ test('a PNG has the selected resolution, and a PDF has the selected width and re
   for (const i of [0, 1] as const) expect(Math.abs(four[i] - 4 * one[i])).toBeLessThanOrEqual(2);
 
   const download = await saved(page, 'PDF', 'Page, 170 mm');
-  expect(download.suggestedFilename()).toBe('textbook-page.pdf');
+  expect(download.suggestedFilename()).toBe('the-textbook-example-page.pdf');
   const bytes = await readFile(await download.path());
   expect(bytes.subarray(0, 5).toString()).toBe('%PDF-');
   expect(bytes.subarray(-7).toString()).toContain('%%EOF');

@@ -134,7 +134,7 @@ test('a run is built and corrected by clicking, and its pictures are collected i
     await button(page.getByRole('dialog', { name: 'Export' }), subject).click();
     await button(page, 'Add to report').click();
     await expect(report).toBeVisible();
-    await expect(report.getByRole('button', { name: /^Remove section/ })).toHaveCount(subject === 'Diagram' ? 1 : 2);
+    await expect(report.getByRole('button', { name: /^Remove Figure/ })).toHaveCount(subject === 'Diagram' ? 1 : 2);
     await page.keyboard.press('Escape');
   }
 });

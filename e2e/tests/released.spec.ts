@@ -29,8 +29,8 @@ async function restore(page: Page, name: string): Promise<string> {
 }
 
 async function openReport(page: Page): Promise<void> {
-  await headerCommand(page, 'Export…');
-  await button(page, 'Report…').click();
+  await headerCommand(page, 'Report');
+  await button(page, 'Add the open run with its table').click();
 }
 
 test('the drafts of sheets and reports from the release still open', async ({ page }) => {
@@ -40,8 +40,9 @@ test('the drafts of sheets and reports from the release still open', async ({ pa
   await openReport(page);
   await expect(field(page, 'Title')).toHaveValue('Lab 1');
   await expect(field(page, 'Your name')).toHaveValue('Zoë King');
-  await expect(field(page, 'Caption')).toHaveValue('Three clocks');
-  await expect(page.getByRole('group', { name: 'Questions' }).getByRole('listitem')).toContainText(['a1 → a2']);
+  await expect(field(page, 'Paragraph 1')).toHaveValue('Three clocks');
+  await page.getByText('Questions about its events').click();
+  await expect(page.getByRole('dialog').getByRole('group').getByRole('listitem')).toContainText(['a1 → a2']);
   await page.keyboard.press('Escape');
 
   await headerCommand(page, 'Exercise…');
@@ -56,7 +57,7 @@ test('the drafts of sheets and reports from the release still open', async ({ pa
 
   await load(page, { format: 'lightcone/1', lab: 'vector-clocks', title: 'Without a draft' });
   await openReport(page);
-  await expect(field(page, 'Heading')).toHaveValue('');
+  await expect(field(page, 'Caption of Figure 2')).toHaveValue(/^Without a draft/);
   await expect(field(page, 'Your name')).toHaveValue('Zoë King');
   await page.keyboard.press('Escape');
 

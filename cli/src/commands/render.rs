@@ -382,14 +382,14 @@ fn build_figure(run: &Run, index: &DiagramIndex, options: &Options) -> Result<Ru
             "there are too many events to draw, so the lanes show their density; use --from-ms \
              and --to-ms to zoom in",
         );
-    } else if scene.clockless > 0 {
+    } else if scene.counts.clockless > 0 {
         let noun = if view.selection.labels == ClockLabels::None {
             "name"
         } else {
             "clock"
         };
         let subject = pluralize(
-            scene.clockless,
+            scene.counts.clockless,
             &format!("{noun} has"),
             &format!("{noun}s have"),
         );

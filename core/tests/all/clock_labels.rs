@@ -124,7 +124,7 @@ fn no_figure_drops_a_clock() {
                         &base,
                         FigureRequest::story(FigureSize::Preset(preset), None),
                     );
-                    let count = lay_out(&run, &index, &view, &run.frame()).clockless;
+                    let count = lay_out(&run, &index, &view, &run.frame()).counts.clockless;
                     if count > 0 {
                         dropped.push(format!(
                             "{}/{id} {labels:?} {preset:?}: {count}",
@@ -147,12 +147,12 @@ fn a_diagram_without_room_for_its_clocks_says_so() {
         &DiagramView::whole(300.0, 4, 0.0, 400_000.0),
         &run.frame(),
     );
-    assert!(scene.clockless > 0);
+    assert!(scene.counts.clockless > 0);
     assert!(
         scene
             .footer
             .note
             .text()
-            .contains(&format!("No room for {} clocks.", scene.clockless))
+            .contains(&format!("No room for {} clocks.", scene.counts.clockless))
     );
 }

@@ -150,7 +150,7 @@ fn most_messages_in_a_figure_are_labelled() {
             figures += 1;
             let (run, index) = run_with_index(&builtin.json());
             let view = figure_view(&run, &index, Axis::Story, FigurePreset::Page, None);
-            let (labelled, all) = lay_out(&run, &index, &view, &run.frame()).named;
+            let (labelled, all) = lay_out(&run, &index, &view, &run.frame()).counts.named;
             assert!(
                 labelled >= all / 2,
                 "{}/{}: {labelled} of {all}",

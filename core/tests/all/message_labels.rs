@@ -14,8 +14,9 @@ const WIDTH: f32 = 1_080.0;
 fn most_rounds_of_messages_are_labelled() {
     let mut poor = Vec::new();
     for_each_scenario(|name, run, index| {
-        let (labelled, all) =
-            lay_out(run, index, &framed_view(run, index, WIDTH), &run.frame()).named;
+        let (labelled, all) = lay_out(run, index, &framed_view(run, index, WIDTH), &run.frame())
+            .counts
+            .named;
         if labelled * 100 < all * 70 {
             poor.push(format!("{name}: {labelled} of {all}"));
         }

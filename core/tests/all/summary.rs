@@ -206,7 +206,12 @@ fn of_the_heartbeats_only_the_last_before_a_crash_is_drawn() {
         .iter()
         .filter(|arrow| index.is_routine_message(arrow.message));
     // It is the one whose receiver times out.
-    let ends = routine.map(|arrow| (Some(arrow.origin), run.names()[usize::from(trace.message(arrow.message).to)].to_string()));
+    let ends = routine.map(|arrow| {
+        (
+            Some(arrow.origin),
+            run.names()[usize::from(trace.message(arrow.message).to)].to_string(),
+        )
+    });
     assert_eq!(Vec::from_iter(ends), [(last, "S5".into())]);
     assert!(scene_texts(&scene).contains(&"One election"));
 }

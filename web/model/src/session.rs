@@ -11,6 +11,7 @@
 mod command;
 pub mod descriptions;
 mod document;
+mod fingerprint;
 pub(crate) mod links;
 mod lookahead;
 mod player;
@@ -45,6 +46,7 @@ pub use document::undo::UndoHistory;
 pub use document::visibility::VisibilityEdit;
 pub(crate) use document::visibility::edit_visibility;
 pub use document::{Document, RecordIdsCacheKey, ScenarioCacheKey};
+pub(crate) use fingerprint::fingerprint;
 pub use links::ViewSettings;
 pub(crate) use lookahead::{completed_run, last_significant_arrival_us, run_at_latest_record};
 pub use player::Player;

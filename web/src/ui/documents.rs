@@ -131,7 +131,7 @@ fn button(text: &str, is_primary: bool, onclick: Callback<MouseEvent>) -> Html {
 }
 
 /// A labelled drop-down list. `on_change` gets the index of the selected option.
-pub(crate) fn select_field(
+fn select_field(
     label: &'static str,
     options: &[String],
     selected: usize,
@@ -150,30 +150,14 @@ pub(crate) fn select_field(
     }
 }
 
-/// A file name made of a title's words and an ending.
-fn file_name_from_title(title: &str, suffix: &str) -> String {
-    let words = title
-        .split(|c: char| c.is_ascii() && !c.is_ascii_alphanumeric())
-        .filter(|word| !word.is_empty());
-    let stem: String = words
-        .collect::<Vec<_>>()
-        .join("-")
-        .to_lowercase()
-        .chars()
-        .take(60)
-        .collect();
-    format!(
-        "{}{suffix}",
-        if stem.is_empty() { "lightcone" } else { &stem }
-    )
-}
-
 pub(crate) fn view(page: &Page, on_command: &Callback<Command>) -> Html {
     if page.documents.report_open
         && let Some(editor) = page.documents.report.clone()
     {
+        let shows_run =
+            !page.on_start_screen && !page.experiment.is_open && page.imported_file().is_none();
         return html! {
-            <ReportDialog {editor} model={page.store.model()} {on_command} />
+            <ReportDialog {editor} {shows_run} model={page.store.model()} {on_command} />
         };
     }
     html! {

@@ -1,9 +1,11 @@
 //! The experiment screen: the script and its menus, beside the charts and their tables.
 
-use crate::ui::controls::{Dropdown, FittedDrawing, manual_link, menu_item, send};
-use crate::ui::documents::select_field;
+use crate::ui::controls::{
+    Dropdown, FittedDrawing, manual_link, menu_item, select_option, selected_index, send,
+};
 use crate::ui::script::ScriptEditor;
 use lightcone_base::format::capitalised;
+use lightcone_engine::measure::{Measure, main_measures};
 use lightcone_export::ExportFormat;
 use lightcone_export::table::{TableFormat, TextTable};
 use lightcone_figures::experiment::draw_chart;
@@ -151,10 +153,11 @@ fn render_menus(
         .available_factors()
         .into_iter()
         .map(|factor| (factor.name, Edit::Vary(factor.key)));
-    let measures = experiment
-        .available_measures()
-        .into_iter()
-        .map(|measure| (measure.name.into(), Edit::Measure(measure.key.into())));
+    let main = main_measures(experiment.base());
+    let mut measures = experiment.available_measures();
+    measures.retain(|measure| !main.contains(measure));
+    let entry = |measure: &Measure| (measure.name.into(), Edit::Measure(measure.key.into()));
+    let measures = [&main, &measures].map(|list| Vec::from_iter(list.iter().map(entry)));
     let charts = [ChartKind::Median, ChartKind::Distribution]
         .map(|kind| (capitalised(kind.name()), Edit::Chart(kind)));
     let varied = results
@@ -163,48 +166,54 @@ fn render_menus(
         .map(|factor| Edit::Vary(factor.quantity.key.clone()));
 
     Html::from_iter([
-        edit_menu("Vary", factors.collect(), varied, on_command),
+        edit_menu("Vary", [factors.collect(), Vec::new()], varied, on_command),
         edit_menu(
             "Measure",
-            measures.collect(),
+            measures,
             Some(Edit::Measure(results.measures[0].key.clone())),
             on_command,
         ),
         edit_menu(
             "Chart",
-            charts.into(),
+            [charts.into(), Vec::new()],
             Some(Edit::Chart(results.chart)),
             on_command,
         ),
     ])
 }
 
-/// A list of named edits. If `current` is not among them, the list gets a last option, "Nothing".
+/// A list of named edits, with some more under their own heading. If `current` is not among them, the list
+/// starts with "Nothing".
 fn edit_menu(
     label: &'static str,
-    entries: Vec<(String, Edit)>,
+    [main, more]: [Vec<(String, Edit)>; 2],
     current: Option<Edit>,
     on_command: &Callback<Command>,
 ) -> Html {
-    let (mut names, edits): (Vec<String>, Vec<Edit>) = entries.into_iter().unzip();
+    let edits = Vec::from_iter(main.iter().chain(&more).map(|(_, edit)| edit.clone()));
     let selected = edits.iter().position(|edit| Some(edit) == current.as_ref());
-    if selected.is_none() {
-        names.push("Nothing".into());
-    }
-
-    let on_change = on_command.reform(move |i: usize| {
-        edits
-            .get(i)
-            .cloned()
-            .map_or(ExperimentCommand::Start, ExperimentCommand::Edit)
+    let option =
+        |(i, (name, _)): (usize, &(String, Edit))| select_option(i, selected == Some(i), name);
+    let nothing = selected
+        .is_none()
+        .then(|| select_option(edits.len(), true, "Nothing"));
+    let onchange = on_command.reform(move |e: Event| {
+        let edit = edits.get(selected_index(e)).cloned();
+        edit.map_or(ExperimentCommand::Start, ExperimentCommand::Edit)
             .into()
     });
-    select_field(
-        label,
-        &names,
-        selected.unwrap_or(names.len() - 1),
-        &on_change,
-    )
+    html! {
+        <label>
+            { label }
+            <select aria-label={label} {onchange}>
+                { nothing }
+                { for main.iter().enumerate().map(option) }
+                if !more.is_empty() {
+                    <optgroup label="More">{ for (main.len()..).zip(&more).map(option) }</optgroup>
+                }
+            </select>
+        </label>
+    }
 }
 
 fn link(text: &str, command: ExperimentCommand, on_command: &Callback<Command>) -> Html {

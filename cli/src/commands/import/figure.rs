@@ -107,10 +107,10 @@ impl FigureOptions {
                 "{subject} no room in the figure; continue with --from-step {step}{whole}"
             ));
         }
-        if scene.clockless > 0 {
+        if scene.counts.clockless > 0 {
             warn(format!(
                 "{} no room; --labels none hides all clocks",
-                pluralize(scene.clockless, "clock has", "clocks have")
+                pluralize(scene.counts.clockless, "clock has", "clocks have")
             ));
         }
         Ok(())

@@ -10,6 +10,7 @@ pub(crate) mod framing;
 pub(crate) mod history;
 pub mod legend;
 pub(crate) mod log;
+pub(crate) mod pages;
 pub mod painter;
 pub(crate) mod phrases;
 pub mod placement;

@@ -42,6 +42,7 @@ pub use layout::log::{
     LOG_LABELLED_STEP_PX, LOG_LANE_PX, LOG_STEP_PX, LogCut, LogCutReport, LogFigure, LogGeometry,
     LogViewport, StepAxis, StepGap, lay_out_log,
 };
+pub use layout::pages::{PageEnd, Pager};
 pub use layout::phrases::Phrase;
 pub use layout::preset::FigurePreset;
 pub use layout::rows::Paper;

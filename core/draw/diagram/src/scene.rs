@@ -1,6 +1,6 @@
 //! A picture as a list of shapes, independent of theme and output format.
 
-mod clipping;
+pub(crate) mod clipping;
 pub mod font;
 pub mod footer;
 pub mod geometry;
@@ -15,6 +15,7 @@ use crate::scene::geometry::{Orientation, centre, distance_to_segment};
 use crate::scene::theme::ColourRole;
 use lightcone_trace::{MessageId, NodeId, RecordId};
 use serde::{Deserialize, Serialize};
+use std::ops::Range;
 
 /// Horizontal alignment of a text relative to its position.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -223,20 +224,51 @@ pub struct Scene {
     /// Printed width, if one was requested.
     pub millimetres: Option<f32>,
     pub folds: Vec<GapHitbox>,
+    pub counts: LabelCounts,
+    pub footer: Footer,
+    /// The rows after the first, if the picture wraps.
+    pub rows: Vec<WrappedRow>,
+    pub breaks: PageBreaks,
+}
+
+/// How many labels have found room.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct LabelCounts {
     /// Visible rounds of messages that have a label to show: (labelled, total).
     pub named: (u32, u32),
     /// Number of clock labels that did not fit.
     pub clockless: u32,
-    pub footer: Footer,
-    /// The rows after the first, if the picture wraps.
-    pub rows: Vec<WrappedRow>,
+}
+
+/// Where a tall picture may continue on another page, from its top. Reports store these names.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct PageBreaks {
+    /// Between steps, or other parts that can be read alone. Ascending.
+    pub preferred: Vec<f32>,
+    /// Only the closing sentence and the legend lie below this.
+    pub body_end: Option<f32>,
+    /// If the lanes run down: the strip with their names, and where they end.
+    pub names: Option<(Range<f32>, f32)>,
+}
+
+impl PageBreaks {
+    fn zoomed(&self, factor: f32) -> PageBreaks {
+        let zoom_names = |(strip, end): &(Range<f32>, f32)| {
+            (strip.start * factor..strip.end * factor, end * factor)
+        };
+        PageBreaks {
+            preferred: Vec::from_iter(self.preferred.iter().map(|y| y * factor)),
+            body_end: self.body_end.map(|y| y * factor),
+            names: self.names.as_ref().map(zoom_names),
+        }
+    }
 }
 
 /// A further row of a picture that wraps.
 #[derive(Clone, Debug, PartialEq)]
 pub struct WrappedRow {
     /// Its shapes, as positions in [`Scene::items`].
-    pub items: std::ops::Range<usize>,
+    pub items: Range<usize>,
     /// How much further right it would be if the picture did not wrap.
     pub offset: f32,
 }
@@ -304,6 +336,12 @@ impl Scene {
         let factor = self
             .millimetres
             .map_or(1.0, |mm| mm * PX_PER_MM / self.width);
+        self.zoomed(factor)
+    }
+
+    /// The shapes at another size, without the hitboxes.
+    #[must_use]
+    pub fn zoomed(&self, factor: f32) -> Scene {
         let mut items = self.items.clone();
         for item in &mut items {
             zoom_shape(&mut item.shape, factor);
@@ -319,6 +357,7 @@ impl Scene {
                 h: clip.h * factor,
             }),
             millimetres: self.millimetres,
+            breaks: self.breaks.zoomed(factor),
             ..Scene::default()
         }
     }

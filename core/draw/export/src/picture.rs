@@ -4,7 +4,6 @@
 //! This module has what the three writers share: scale, hatching and captions. As in the layout,
 //! floats are safe because nothing here affects a run.
 
-mod caption;
 mod legibility;
 #[cfg(feature = "pdf")]
 pub mod pdf;
@@ -15,7 +14,6 @@ pub mod tex;
 mod tex_escape;
 pub mod typst;
 
-pub use caption::caption_words;
 pub use legibility::{missing_characters_warning, text_warning};
 pub use lightcone_diagram::layout::legend::{LegendSymbol, wrap_text};
 pub(crate) use tex_escape::alphabet_macros;

@@ -4,7 +4,9 @@ use crate::geometry::{distance, lerp};
 pub(crate) use lightcone_diagram::layout::painter::Font;
 use lightcone_diagram::scene::marks::{arrowhead, outline_points, point_before_end, rounded_rect};
 use lightcone_diagram::scene::theme::ColourRole;
-use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor, zoom_shape};
+use lightcone_diagram::scene::{
+    PageBreaks, Point, Rect, Scene, SceneItem, Shape, TextAnchor, zoom_shape,
+};
 use lightcone_trace::explanation::Question;
 use lightcone_trace::hints::Hue;
 
@@ -44,6 +46,8 @@ pub struct Drawing {
     pub hotspots: Vec<Hotspot>,
     /// The same information in words, for screen readers.
     pub alternative: Vec<String>,
+    /// Where it had best continue on another page, from its top.
+    pub(crate) breaks: Vec<f32>,
 }
 
 /// The colour of a state that a panel gives as a palette index.
@@ -219,6 +223,7 @@ impl Drawing {
             self.hotspots.push(hotspot);
         }
         self.alternative.extend(other.alternative);
+        self.breaks.extend(other.breaks.iter().map(|own| y + own));
     }
 
     /// Adds another drawing below, after a gap.
@@ -293,6 +298,10 @@ impl Drawing {
             height: self.height,
             items: self.items,
             millimetres,
+            breaks: PageBreaks {
+                preferred: self.breaks,
+                ..PageBreaks::default()
+            },
             ..Scene::default()
         }
     }

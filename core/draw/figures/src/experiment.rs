@@ -18,9 +18,13 @@ const HOTSPOT_PX: f32 = 10.0;
 const LABEL_ROW_PX: f32 = 16.0;
 /// More footnotes would leave too little room for the chart.
 const FOOTNOTES_MAX: usize = 8;
+/// The width of the words at a point.
+const SHORTFALL_WIDTH: f32 = 76.0;
 const LABEL_CHARS_MAX: usize = 24;
 /// 100 %, in thousandths.
 const ALL_RUNS: u64 = 100_000;
+/// A point that counts less than this share of its runs or its requests cannot be compared with the others.
+const COMPARABLE_PERCENT_MIN: u64 = 90;
 const SPREAD_PERCENTILES: [usize; 2] = [5, 95];
 
 /// A title, and labels at fractions of the axis's length.
@@ -219,7 +223,7 @@ impl Plot<'_> {
         rows.len()
     }
 
-    /// Lists the groups that lack runs or have bounds, whose points have an asterisk.
+    /// Lists the groups that lack runs or requests, or have bounds, whose points have an asterisk.
     fn footnote(&self) -> Drawing {
         let mut notes = Vec::new();
         for group in 0..self.results.group_count() {
@@ -364,21 +368,55 @@ impl Plot<'_> {
             let ink = line_ink(curve);
             let curves_from_middle = curve as f32 - (curve_count - 1) as f32 / 2.0;
             let shift = curves_from_middle * spacing_px / self.area.w;
+            // The point of each level, if it is comparable.
             let mut medians = Vec::new();
             for (level, (place, _)) in x.ticks.iter().enumerate() {
                 let values = results.distribution(self.measure, level * curve_count + curve);
-                if let Some(median) = self.draw_spread(&values, place + shift, scale, ink) {
-                    medians.push(median);
+                let median = self.draw_spread(&values, place + shift, scale, ink);
+                let shortfall = shortfall(&values);
+                if let Some(words) = &shortfall {
+                    // Words at the points of several curves would cover each other, so the footnote has them.
+                    let words = if curve_count == 1 { words } else { "" };
+                    let foot = self.point(place + shift, 0.0);
+                    self.draw_shortfall(median, foot, words, ink);
                 }
+                medians.push((*place, median.filter(|_| shortfall.is_none())));
             }
 
             medians.sort_by(|a, b| a.0.total_cmp(&b.0));
-            if is_numeric {
-                draw_line(&mut self.drawing, medians.clone(), curve);
+            for stretch in medians.split(|(_, median)| median.is_none()) {
+                let points = Vec::from_iter(stretch.iter().filter_map(|(_, median)| *median));
+                if is_numeric && points.len() > 1 {
+                    draw_line(&mut self.drawing, points.clone(), curve);
+                }
+                for at in points {
+                    self.drawing.add(marker(at, curve), ink);
+                }
             }
-            for at in medians {
-                self.drawing.add(marker(at, curve), ink);
-            }
+        }
+    }
+
+    /// Draws a cross at a median that is not comparable, or else at the `foot` of its level.
+    fn draw_shortfall(&mut self, median: Option<Point>, foot: Point, words: &str, ink: ColourRole) {
+        let (x, y) = median.unwrap_or((foot.0, foot.1 - 8.0));
+        for side in [-4.0, 4.0] {
+            self.drawing
+                .line((x - 4.0, y - side), (x + 4.0, y + side), 1.6, ink);
+        }
+        // The words stay inside the chart, and clear of the asterisk.
+        let font = Font::SMALL.in_ink(ColourRole::Bad).centred().with_halo();
+        let lines = font.wrap(words, SHORTFALL_WIDTH);
+        let half = largest(lines.iter().map(|line| font.width(line))) / 2.0;
+        let x = x.max(self.area.x + half).min(self.drawing.width - half);
+        let above = y - 6.0 - LABEL_ROW_PX * lines.len() as f32;
+        let top = if above < self.area.y {
+            y + LABEL_ROW_PX
+        } else {
+            above
+        };
+        for (row, line) in lines.iter().enumerate() {
+            self.drawing
+                .text((x, top + LABEL_ROW_PX * row as f32), line, font);
         }
     }
 
@@ -413,7 +451,23 @@ impl Plot<'_> {
     }
 }
 
-/// A warning if some of a group's runs have no value, or only a bound on it.
+/// What a group's point lacks, if that is too much to compare it with the others.
+fn shortfall(values: &Distribution) -> Option<String> {
+    let share = |(part, whole): (u64, u64), noun: &str| {
+        (100 * part < COMPARABLE_PERCENT_MIN * whole)
+            .then(|| format!("only {} % of the {noun}", 100 * part / whole))
+    };
+    if values.samples.is_empty() {
+        return (values.run_count > 0).then(|| "no value".into());
+    }
+    let of_runs = share(
+        (values.samples.len() as u64, values.run_count as u64),
+        "runs",
+    );
+    of_runs.or_else(|| share(values.counted_requests?, "requests"))
+}
+
+/// A warning if some of a group's runs have no value, only a bound on it, or leave out requests.
 fn caveat(values: &Distribution) -> Option<String> {
     let runs = values.run_count;
     let mut parts = Vec::new();
@@ -426,6 +480,14 @@ fn caveat(values: &Distribution) -> Option<String> {
             _ if count == runs => parts.push(problem.to_string()),
             _ => parts.push(format!("{problem} in {count} of {runs} runs")),
         }
+    }
+    if let Some((counted, all)) = values
+        .counted_requests
+        .filter(|_| !values.samples.is_empty())
+    {
+        parts.push(format!(
+            "counts only the {counted} of {all} requests that succeed"
+        ));
     }
     (!parts.is_empty()).then(|| parts.join(", "))
 }

@@ -72,14 +72,9 @@ impl ViewFigure {
         let words = source.words();
         let mut content = Drawing::new(body.width, 0.0);
         if self.has_title {
-            let when = match self.moment {
-                Moment::Start => " at the start",
-                Moment::EveryStep => " at each step",
-                Moment::Cursor | Moment::Step(_) => "",
-            };
-            let title = format!("{} – {}{when}", story.title, self.view.title());
-            content.append_paragraph(&words.sentences(&title), TITLE_FONT);
-            content.append_paragraph(&words.sentences(&story.describe_setup()), Font::MUTED);
+            let [title, settings] = self.heading(source, &story);
+            content.append_paragraph(&title, TITLE_FONT);
+            content.append_paragraph(&settings, Font::MUTED);
             content.height += 8.0;
         }
 
@@ -87,6 +82,17 @@ impl ViewFigure {
         content.height += 6.0;
         content.append_paragraph(&words.sentences(description.trim()), Font::MUTED);
         Ok(frame(content, self.preset))
+    }
+
+    /// The title and the settings, in the user's words.
+    pub fn heading(&self, source: ViewSource<'_>, story: &Story) -> [String; 2] {
+        let when = match self.moment {
+            Moment::Start => " at the start",
+            Moment::EveryStep => " at each step",
+            Moment::Cursor | Moment::Step(_) => "",
+        };
+        let title = format!("{} – {}{when}", story.title, self.view.title());
+        [title, story.describe_setup()].map(|text| source.words().sentences(&text))
     }
 
     /// `adapt` makes the view at the cursor that of the figure's moment.
@@ -229,8 +235,11 @@ impl ViewFigure {
             for x in (1..cells.len()).map(|column| x_of(column) - CELL_GAP / 2.0) {
                 grid.line((x, top), (x, grid.height), 1.0, ColourRole::Grid);
             }
+            grid.breaks.push(grid.height + CELL_GAP / 2.0);
             top = grid.height + CELL_GAP;
         }
+        // The text below the last row stays with it.
+        grid.breaks.pop();
         grid
     }
 }

@@ -186,6 +186,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         include_str!("../experiments/messages.lightcone"),
     ];
     profile.answers = Answers::Deliveries;
+    profile.main_measures = &["hold-back-time", "messages_held", "latency", "messages"];
     profile.measures = const {
         &[
             MeasureSpec::new("hold-back-time", "Mean hold-back time", "ms"),

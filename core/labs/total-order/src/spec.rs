@@ -231,6 +231,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         include_str!("../experiments/latency.lightcone"),
     ];
     profile.answers = Answers::Deliveries;
+    profile.main_measures = &["latency", "messages", "hold-back-time", "throughput"];
     profile.measures = const {
         &[
             MeasureSpec::new("hold-back-time", "Mean hold-back time", "ms"),

@@ -123,6 +123,7 @@ pub(crate) const PROFILE: ScriptProfile = {
         include_str!("../experiments/loss.lightcone"),
     ];
     profile.answers = Answers::Never;
+    profile.main_measures = &["concurrent-pairs", "messages", "events_counted", "receive"];
     profile.measures = const {
         &[
             MeasureSpec::new("concurrent-pairs", "Concurrent pairs of events", "%"),

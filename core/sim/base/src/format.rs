@@ -37,6 +37,34 @@ pub fn capitalised(text: &str) -> String {
         .collect()
 }
 
+/// Joins the texts that are not empty, and gives each a full stop if it has no such mark.
+pub fn join_sentences(texts: &[&str]) -> String {
+    let texts = texts
+        .iter()
+        .map(|text| text.trim())
+        .filter(|text| !text.is_empty());
+    let stop = |text: &str| {
+        if text.ends_with(['.', '?', '!']) {
+            ""
+        } else {
+            "."
+        }
+    };
+    Vec::from_iter(texts.map(|text| format!("{text}{}", stop(text)))).join(" ")
+}
+
+/// A file's name without its extension, made of a title's words.
+pub fn file_stem_of(title: &str) -> String {
+    const CHARS_MAX: usize = 60;
+    let is_separator = |c: char| c.is_whitespace() || (c.is_ascii() && !c.is_ascii_alphanumeric());
+    let title = title.replace(['\'', '’', '“', '”', '–'], "").to_lowercase();
+    let words = Vec::from_iter(title.split(is_separator).filter(|word| !word.is_empty()));
+    match words.is_empty() {
+        true => "lightcone".into(),
+        false => words.join("-").chars().take(CHARS_MAX).collect(),
+    }
+}
+
 /// Formats a number with thousands separators.
 pub fn with_thousands(number: u64) -> String {
     let digits = number.to_string();

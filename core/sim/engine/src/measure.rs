@@ -114,6 +114,29 @@ pub fn measures(scenario: &Scenario) -> Vec<Measure> {
     values.into_iter().map(|(measure, _)| measure).collect()
 }
 
+/// Those of them that the lab is about. A lab that does not list any has its own, the latency and the messages.
+pub fn main_measures(scenario: &Scenario) -> Vec<Measure> {
+    let all = measures(scenario);
+    let listed = scenario.lab.script_profile().main_measures;
+    if !listed.is_empty() {
+        let find = |key: &&str| all.iter().find(|measure| measure.key == *key).copied();
+        return listed.iter().filter_map(find).collect();
+    }
+    let is_minor = |key: &str| {
+        let mut of_requests = REQUEST_MEASURES[1..]
+            .iter()
+            .chain(&FURTHER_REQUEST_MEASURES);
+        of_requests.any(|(other, ..)| *other == key)
+            || COUNTED_RECORDS.iter().any(|(kind, _)| kind.name() == key)
+            || Reading::STATISTICS[1..]
+                .iter()
+                .any(|(suffix, _)| key.ends_with(suffix))
+    };
+    all.into_iter()
+        .filter(|measure| !is_minor(measure.key))
+        .collect()
+}
+
 /// The value of every measure in one run.
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]

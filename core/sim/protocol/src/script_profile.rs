@@ -56,6 +56,8 @@ pub struct ScriptProfile {
     /// Metrics and [readings](crate::Meter::readings), most useful first. One that is not listed is
     /// named by the words of its key.
     pub measures: &'static [MeasureSpec],
+    /// The keys of the five or so measures that the lab is about. An experiment offers them first.
+    pub main_measures: &'static [&'static str],
     pub answers: Answers,
     pub near_miss: Option<NearMiss>,
     pub ambiguity: Option<Ambiguity>,
@@ -89,6 +91,7 @@ impl ScriptProfile {
         combined_view: None,
         experiments: &[],
         measures: &[],
+        main_measures: &[],
         answers: Answers::Inferred,
         near_miss: None,
         ambiguity: None,

@@ -10,12 +10,14 @@ mod factor;
 mod outcome;
 mod program;
 mod results;
+mod start;
 mod values;
 
 pub use edit::{Edit, examples};
 pub use outcome::Runner;
 pub use program::{attach_program, detach_program};
 pub use results::{ChartKind, Distribution, Factor, Level, LogAxes, Outcome, Quantity, Results};
+pub use start::from_run;
 
 use crate::Result;
 use crate::cleanup::{self, without_tag};

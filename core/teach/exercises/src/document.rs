@@ -1,13 +1,20 @@
 //! Lays out text, figures and tables on A4 pages, for exercise sheets and reports. Each page is a
 //! scene.
 
+mod figure;
+mod markdown;
+mod rich_text;
 mod table;
 pub(crate) mod zip;
+
+pub(crate) use figure::FIGURE_SCALE_MIN;
+pub(crate) use markdown::PROSE_SIZE;
+pub(crate) use rich_text::{RichText, Style};
 
 use lightcone_base::format::shorten;
 use lightcone_diagram::layout::painter::Font;
 use lightcone_diagram::scene::theme::ColourRole;
-use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape, zoom_shape};
+use lightcone_diagram::scene::{Point, Rect, Scene, SceneItem, Shape};
 use lightcone_export::picture::{Page, wrap_text};
 
 /// A4 in pixels at 96 dpi.
@@ -24,8 +31,6 @@ pub(crate) const TEXT: Font = Font::PLAIN.sized(TEXT_SIZE);
 pub(crate) const SMALL: Font = Font::PLAIN.sized(SMALL_SIZE);
 /// Line height, as a multiple of the font size.
 pub(crate) const LINE_HEIGHT: f32 = 1.42;
-/// A figure shrinks to no less than this share, so that its labels stay legible.
-pub(crate) const FIGURE_SCALE_MIN: f32 = 0.8;
 /// Space below a paragraph.
 const PARAGRAPH_GAP: f32 = 6.0;
 /// Semibold text is up to this much wider than regular text.
@@ -87,11 +92,40 @@ pub(crate) enum PageFormat {
     Continuous,
 }
 
+/// How tightly pages are filled.
+#[derive(Clone, Copy)]
+pub(crate) struct Packing {
+    /// The share of its printed size that a figure gets, as far as its type allows.
+    figure_scale: f32,
+    /// The share of a page's height that is used.
+    page_share: f32,
+}
+
+impl Packing {
+    pub(crate) const USUAL: Packing = Packing::new(1.0, 1.0);
+
+    pub(crate) const fn new(figure_scale: f32, page_share: f32) -> Packing {
+        Packing {
+            figure_scale,
+            page_share,
+        }
+    }
+}
+
+impl Default for Packing {
+    fn default() -> Packing {
+        Packing::USUAL
+    }
+}
+
 /// A document that is written from top to bottom.
 #[derive(Default)]
 pub(crate) struct Document {
     format: PageFormat,
+    packing: Packing,
     finished_pages: Vec<Page>,
+    /// For each of those, the share of its height that is in use.
+    filled_shares: Vec<f32>,
     /// The shapes, links and clip of the current page, and the height used below its top margin.
     shapes: ShapeList,
     links: Vec<(Rect, String)>,
@@ -103,6 +137,13 @@ impl Document {
     pub(crate) fn new(page_format: PageFormat) -> Document {
         Document {
             format: page_format,
+            ..Document::default()
+        }
+    }
+
+    pub(crate) fn packed(packing: Packing) -> Document {
+        Document {
+            packing,
             ..Document::default()
         }
     }
@@ -119,23 +160,60 @@ impl Document {
         self.size().0 - 2.0 * MARGIN
     }
 
+    fn page_room(&self) -> f32 {
+        (self.size().1 - 2.0 * MARGIN) * self.packing.page_share
+    }
+
+    /// The height that is left on this page.
+    fn room(&self) -> f32 {
+        self.page_room() - self.used_height
+    }
+
+    fn filled_share(&self) -> f32 {
+        self.used_height / (self.size().1 - 2.0 * MARGIN)
+    }
+
+    /// How full the emptiest page is. A single page counts as full.
+    pub(crate) fn least_filled_share(&self) -> f32 {
+        let least = self.filled_shares.iter().copied().reduce(f32::min);
+        least.map_or(1.0, |least| least.min(self.filled_share()))
+    }
+
+    fn break_page(&mut self) {
+        self.filled_shares.push(self.filled_share());
+        let page = self.take_page();
+        self.finished_pages.push(page);
+    }
+
     /// Starts a new page unless `height` fits on this one. Returns whether it did.
     pub(crate) fn keep_together(&mut self, height: f32) -> bool {
-        let available_px = self.size().1 - 2.0 * MARGIN - self.used_height;
-        let breaks = height > available_px
-            && self.used_height > 0.0
-            && self.format != PageFormat::Continuous;
+        let breaks =
+            height > self.room() && self.used_height > 0.0 && self.format != PageFormat::Continuous;
         if breaks {
-            let page = self.take_page();
-            self.finished_pages.push(page);
+            self.break_page();
         }
         breaks
     }
 
-    /// Starts a new page unless this one has room for a section's `first_height`.
-    pub(crate) fn start_section(&mut self, first_height: f32) {
-        if !self.keep_together(first_height + 4.0 * PARAGRAPH_GAP) {
-            self.used_height += 4.0 * PARAGRAPH_GAP;
+    /// Leaves some room, unless the page is empty.
+    pub(crate) fn skip(&mut self, height: f32) {
+        if self.used_height > 0.0 {
+            self.used_height += height.min(self.room().max(0.0));
+        }
+    }
+
+    /// Draws a line across the page.
+    fn rule(&mut self) {
+        let right = MARGIN + self.width();
+        let (shapes, top) = self.reserve_block(3.0 * PARAGRAPH_GAP);
+        let y = top + PARAGRAPH_GAP;
+        shapes.line((MARGIN, y), (right, y), 0.7, ColourRole::Muted);
+    }
+
+    /// Leaves room above a heading. It starts a new page unless this one has room for `height`.
+    fn start_section(&mut self, height: f32) {
+        if !self.keep_together(height + 3.0 * PARAGRAPH_GAP) {
+            self.used_height += 2.0 * PARAGRAPH_GAP;
         }
     }
 
@@ -159,9 +237,7 @@ impl Document {
 
     /// Writes a heading, on the same page as the `following` pixels.
     pub(crate) fn heading(&mut self, text: &str, following: f32) {
-        if !self.keep_together(HEADING_SIZE * LINE_HEIGHT + 3.0 * PARAGRAPH_GAP + following) {
-            self.used_height += 2.0 * PARAGRAPH_GAP;
-        }
+        self.start_section(HEADING_SIZE * LINE_HEIGHT + following);
         self.paragraph(text, HEADING_SIZE, true);
     }
 
@@ -224,30 +300,6 @@ impl Document {
             h: self.size().1,
         });
         self.clip = clip.or(self.clip);
-    }
-
-    /// Adds a figure at its printed size, with room for the `following` pixels on its page. It shrinks
-    /// a little if that avoids a page break, which would leave a page nearly empty.
-    pub(crate) fn fitted_figure(&mut self, figure: &Scene, following: f32) {
-        let mut figure = figure.with_clip_applied().at_printed_size();
-        let page_room = self.size().1 - 2.0 * MARGIN - PARAGRAPH_GAP - 1.0;
-        let widest = (self.width() / figure.width).min(1.0);
-        let scale_for = |room: f32| widest.min(room / figure.height);
-        let rooms = [
-            page_room - self.used_height - following,
-            page_room - following,
-        ];
-        let mut scales = rooms.into_iter().map(scale_for);
-        let scale = scales
-            .find(|scale| *scale >= FIGURE_SCALE_MIN * widest)
-            .unwrap_or_else(|| scale_for(page_room));
-
-        figure
-            .items
-            .iter_mut()
-            .for_each(|item| zoom_shape(&mut item.shape, scale));
-        (figure.width, figure.height) = (figure.width * scale, figure.height * scale);
-        self.figure(&figure);
     }
 
     /// Ends the current page and returns it. A block that is higher than the paper makes its page

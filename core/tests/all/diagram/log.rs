@@ -150,7 +150,7 @@ fn a_wrapped_figure_keeps_every_text_and_draws_an_arrow_at_most_twice() {
                 .filter(|text| text.contains('#'))
                 .count();
             assert_eq!(
-                (labelled + figure.omitted, figure.scene.clockless),
+                (labelled + figure.omitted, figure.scene.counts.clockless),
                 (70, 0),
                 "{seed} {preset:?}"
             );

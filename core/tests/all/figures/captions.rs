@@ -7,10 +7,9 @@ use lightcone_core::script::compile;
 use lightcone_core::spec::ClockLabels;
 use lightcone_diagram::Choices;
 use lightcone_diagram::{Caption, RunFigure, fit_figure};
-use lightcone_export::picture::caption_words;
 
 fn caption(script: &str) -> String {
-    caption_words(&run(compile(script, None).unwrap().scenario), None)
+    Caption::of(&run(compile(script, None).unwrap().scenario), None).in_one_line()
 }
 
 #[test]
@@ -27,7 +26,7 @@ fn a_caption_names_the_variant_the_switches_and_an_unusual_network() {
         ),
         (
             "lab vector-clocks\nset network.loss=0.025 network.delay=80",
-            "Vector clocks. Network: 2.5% loss, delays of 80 ms. Seed 1.",
+            "Vector clocks. Network: 2.5% loss, delays of 80 ms. No message was lost. Seed 1.",
         ),
     ] {
         assert_eq!(caption(script), expected);
@@ -41,7 +40,7 @@ fn only_an_inherited_title_is_replaced() {
     assert!(edited.has_outdated_title());
     let title = edited.title;
     let script = format!("lab vector-clocks\ntitle {title}\nP1 send P2");
-    assert_eq!(caption(&script), format!("Vector clocks. {title}. Seed 1."));
+    assert_eq!(caption(&script), format!("{title}. Vector clocks. Seed 1."));
     let file = format!(r#"{{"format":"lightcone/1","lab":"vector-clocks","title":"{title}"}}"#);
     assert!(!parse_scenario(&file).has_outdated_title());
 }

@@ -319,5 +319,5 @@ fn a_delivery_repeats_no_clock() {
     let scene = lay_out(&run, &index, &view, &run.frame());
     // Each of the four processes has each of the four clocks once.
     let clocks = places(&scene, |text| text.starts_with('('));
-    assert_eq!((clocks.len(), scene.clockless), (16, 0));
+    assert_eq!((clocks.len(), scene.counts.clockless), (16, 0));
 }

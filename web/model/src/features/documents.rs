@@ -1,4 +1,4 @@
-//! Exercises: their ids, their commands, and how they are built from a session.
+//! Exercises: their ids, their commands, and how they are built from a session. The report is in [`report`].
 
 mod answers;
 mod handlers;
@@ -6,10 +6,7 @@ pub mod report;
 
 pub(crate) use answers::open_saved_exercise;
 pub use handlers::DocumentDialogs;
-pub(crate) use handlers::{
-    add_experiment, add_open_run, add_picture, follow_items, handle, load_report,
-    open_linked_exercise, show_report_dialog,
-};
+pub(crate) use handlers::{follow_items, handle, open_linked_exercise};
 
 use crate::session::Session;
 use lightcone_exercises::{Edition, Exercise, ExerciseParams, Level, simulate_prefix};

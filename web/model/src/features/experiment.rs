@@ -5,19 +5,21 @@
 //! attached run.
 
 use crate::features::log_viewer::to_sentence;
-use crate::features::{documents, export};
+use crate::features::{documents, export, script};
 use crate::page::jobs::{ExperimentJob, Job, WorkerMessage};
 use crate::page::platform::{Guard, Worker};
 use crate::page::{Message, NO_WORKERS_MESSAGE, Page, WorkerRole, linked_version};
 use crate::persistence::migrations;
 use crate::persistence::share_link::{self, Link, LinkTarget};
 use crate::persistence::work::{Item, Kind, SCRIPT_EDITION, Version};
-use crate::session::Session;
+use crate::session::{Session, completed_run, fingerprint};
+use lightcone_base::format::file_stem_of;
 use lightcone_export::ExportFormat;
 use lightcone_scenario::Scenario;
 use lightcone_scenario::{Audience, Shared};
 use lightcone_script::experiment::{
-    Edit, Experiment, Results, attach_program, detach_program, examples, futility, is_experiment,
+    Edit, Experiment, Results, attach_program, detach_program, examples, from_run, futility,
+    is_experiment,
 };
 use lightcone_script::{ScriptError, compile, is_program_file, lab_id};
 use lightcone_split::split_point;
@@ -29,7 +31,8 @@ const DEBOUNCE_MS: u32 = 400;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum ExperimentCommand {
-    /// Shows a script, or else the lab's first example.
+    /// Shows a script. Without one, it returns to the last experiment, or starts from the open run if that has
+    /// changed since.
     Open(Option<String>),
     OpenSaved(Box<Item>),
     Close,
@@ -62,6 +65,8 @@ pub struct ExperimentScreen {
     pub saved: Vec<Item>,
     /// The revision that the text is saved as.
     pub(crate) version: Option<Version>,
+    /// The fingerprint of the run from which the user would come back to this experiment.
+    left_for: Option<u64>,
     worker: Option<Box<dyn Worker>>,
     start_timer: Option<Guard>,
 }
@@ -87,16 +92,21 @@ impl ExperimentScreen {
 pub(crate) fn handle(page: &mut Page, command: ExperimentCommand) {
     match (command, page.experiment.current.clone()) {
         (ExperimentCommand::Open(text), current) => {
-            let scenario = page.store.read().document.scenario();
-            let resumed = current.filter(|(experiment, _)| experiment.base().lab == scenario.lab);
-            let is_resumed = text.is_none() && resumed.is_some();
+            let is_resumed = text.is_none()
+                && current.is_some()
+                && page.experiment.left_for == Some(open_fingerprint(page));
             let version = page.experiment.version;
-            let text = text.or(resumed.map(|_| page.experiment.text.clone()));
+            let text = match text {
+                Some(text) => text,
+                None if is_resumed => page.experiment.text.clone(),
+                None if script::refuse_if_faulty(page) => return,
+                None => {
+                    let s = page.store.read();
+                    from_run(page.labs(), &completed_run(s.run()), &s.script_text())
+                }
+            };
             page.add_history_entry();
-            show(
-                page,
-                text.unwrap_or_else(|| examples(page.labs(), &scenario).remove(0)),
-            );
+            show(page, text);
             // `show` finds an item by its text, but a resumed experiment stays the item it was.
             if is_resumed && version.is_some() {
                 page.experiment.version = version;
@@ -134,14 +144,18 @@ pub(crate) fn handle(page: &mut Page, command: ExperimentCommand) {
         }
         (ExperimentCommand::SaveRuns, Some((experiment, results))) => page.platform.download_text(
             &experiment.run_table(&results).csv(),
-            "experiment.csv",
+            &format!("{}.csv", file_stem_of(&results.title)),
             "text/csv",
         ),
         (ExperimentCommand::AddToReport, Some((_, results))) => {
             let fragment = link_fragment(page, Audience::Onlooker);
-            documents::add_experiment(page, Rc::unwrap_or_clone(results), fragment)
+            documents::report::add_experiment(page, Rc::unwrap_or_clone(results), fragment)
         }
     }
+}
+
+fn open_fingerprint(page: &Page) -> u64 {
+    fingerprint(&page.store.read().document.scenario())
 }
 
 #[split_point("tools")]
@@ -171,6 +185,7 @@ fn show(page: &mut Page, source: String) {
     page.experiment.version = same.map(|item| item.version);
     page.store.view(|s| s.player_mut().playback.pause());
     page.experiment.is_open = true;
+    page.experiment.left_for = Some(open_fingerprint(page));
     page.on_start_screen = false;
     page.experiment.saved = page.work.items(Some(Kind::Experiment));
     // Discard the results of any other text.
@@ -319,6 +334,7 @@ fn open_run(page: &mut Page, experiment: &Experiment, number: usize) {
             page.open_new_run(scenario);
         }
     }
+    page.experiment.left_for = Some(open_fingerprint(page));
     page.notices
         .info("This is one run of the experiment.".into());
     page.notices.add_button((

@@ -14,6 +14,7 @@ mod comparison;
 mod figures;
 mod handlers;
 mod marks;
+mod recipe;
 mod records;
 #[cfg(test)]
 mod tests;
@@ -26,6 +27,7 @@ pub(crate) use handlers::{
 };
 pub(crate) use marks::describe_selection;
 pub use marks::has_marks;
+pub(crate) use recipe::Recipe;
 pub use records::RecordSelection;
 
 use crate::persistence::share_link;
@@ -50,6 +52,7 @@ use lightcone_scenario::Replacements;
 use lightcone_scenario::{Audience, Scenario, Shared};
 use lightcone_trace::RecordId;
 use marks::Marks;
+use serde::{Deserialize, Serialize};
 
 /// Formats of the one-click exports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,8 +64,8 @@ pub enum QuickExport {
     Table,
 }
 
-/// The part of the run to export.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The part of the run to export. Reports store these names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ExportRange {
     /// The visible part.
     Visible,
@@ -221,6 +224,16 @@ impl ExportOptions {
             .unwrap_or(self)
     }
 
+    /// The options of a figure for the report. Its caption takes the place of the title, and it has a size in
+    /// which its type is legible on paper.
+    pub(crate) fn for_report(mut self) -> ExportOptions {
+        if self.size != Some(FigurePreset::Column) {
+            self.size = Some(FigurePreset::Page);
+        }
+        (self.omitted.title, self.omitted.settings, self.link) = (true, true, false);
+        self
+    }
+
     /// Whether the size leaves a choice of [`Self::orientation`].
     pub fn has_orientation(&self) -> bool {
         matches!(self.size, Some(FigurePreset::Column | FigurePreset::Page))
@@ -276,6 +289,15 @@ pub enum Destination {
     ClipboardImage,
     ClipboardText,
     Report,
+}
+
+impl Destination {
+    fn adapt(self, options: ExportOptions) -> ExportOptions {
+        match self {
+            Destination::Report => options.for_report(),
+            _ => options,
+        }
+    }
 }
 
 /// How the sentences of a figure are copied.

@@ -141,7 +141,7 @@ fn open_intact(page: &mut Page, item: &Item) {
         Kind::Program => ProgramCommand::OpenSaved(item.clone().into()).into(),
         Kind::Experiment => ExperimentCommand::OpenSaved(item.clone().into()).into(),
         Kind::Report => {
-            documents::load_report(page, item);
+            documents::report::load(page, item);
             Command::Report { open: true }
         }
         Kind::Sheet => {

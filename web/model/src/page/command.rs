@@ -114,6 +114,8 @@ pub enum Command {
     Program(program::ProgramCommand),
     /// Puts the open run into the report, and opens its dialog.
     AddRunToReport,
+    /// Draws a figure of the report again, from its run as that is now.
+    UpdateFigure(documents::report::BlockId),
     AddPictureToReport(std::rc::Rc<documents::report::SavedPicture>),
     Report {
         open: bool,

@@ -11,6 +11,7 @@
 //! | 6 | 0113c974 | Earlier versions and deleted items in local storage | `5c618027`, `0113c974` |
 //! | 7 | 0113c974 | Reports whose pictures have more of their run than a figure may | `0113c974` |
 //! | 8 | 0113c974 | Experiments whose addresses are hexadecimal without `0x` | `0113c974` |
+//! | 9 | 0113c974 | Reports of sections, each with a heading, a figure and a text | `e02deab2`, `0113c974` |
 //!
 //! Each only reads. An old entry is removed once its successor has been written, so nothing is lost
 //! if the tab closes in between, or if an old page goes on writing.
@@ -70,7 +71,7 @@ pub(crate) fn report_author(work: &WorkStore) -> Option<String> {
 }
 
 /// Migration 3: the title, caption and questions for a run, as JSON.
-pub(crate) fn report_input(work: &WorkStore, origin: &str) -> Option<String> {
+fn report_input(work: &WorkStore, origin: &str) -> Option<String> {
     note(work, &format!("lightcone.report.{origin}")).map(|note| note.body())
 }
 

@@ -519,14 +519,22 @@ fn a_run_reopens_with_its_script_as_it_was_left() {
 fn a_reports_questions_stay_with_their_events() {
     let mut tab = written("title Mine\nP1 send P2 tea\nP1 send P3 milk");
     tab.run(Command::AddRunToReport);
+    let figure = editor(&tab).latest.unwrap();
     for pair in [["P1.2", "P3.1"], ["P1.1", "P3.1"]] {
-        editor(&tab).apply(ReportEdit::AddQuestion(pair.map(String::from)));
+        editor(&tab).apply(ReportEdit::AddQuestion(figure, pair.map(String::from)));
     }
     tab.run(Command::Report { open: false });
     edit(&mut tab, "tea", CommandEdit::Remove);
-    tab.run(Command::AddRunToReport);
-    editor(&tab).apply(ReportEdit::ReplaceWithCurrent);
-    let questions = editor(&tab).draft.sections[0].input.questions.clone();
+    tab.run(Command::Report { open: true });
+    tab.run(Command::UpdateFigure(figure));
+    let questions = editor(&tab)
+        .draft
+        .figures()
+        .next()
+        .unwrap()
+        .1
+        .questions
+        .clone();
     assert_eq!(questions, [["P1.1", "P3.1"], ["a1 (removed)", "P3.1"]]);
 }
 

@@ -78,7 +78,7 @@ fn a_figure_has_both_runs_below_their_names() {
     for view in [None, Some(table)] {
         tab.run(ExportCommand::Comparison(options, view, Destination::File).into());
         let (name, svg) = tab.take_download();
-        assert_eq!(name, "mesi-comparison.svg");
+        assert_eq!(name, "the-four-states-comparison.svg");
         let (_, figures) = svg.split_once(">Protocol: MESI<").unwrap();
         let (mesi, msi) = figures.split_once(">Protocol: MSI<").unwrap();
         assert_contains(mesi, ">E<");

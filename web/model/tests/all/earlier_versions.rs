@@ -2,7 +2,7 @@
 
 use crate::browser::Browser;
 use crate::helpers::{assert_contains, earlier_versions, saved};
-use crate::reports::editor;
+use crate::reports::{editor, latest, texts};
 use crate::saved_work::{assignment, solve, solved};
 use crate::tab::Tab;
 use lightcone_model::features::documents::report::ReportEdit;
@@ -137,15 +137,16 @@ fn every_deleted_item_can_be_restored_until_it_is_erased() {
 }
 
 #[test]
-fn a_removed_section_comes_back_with_its_caption() {
+fn a_removed_figure_comes_back_with_its_caption() {
     let mut tab = Tab::at_end("vector-clocks", "textbook");
     tab.run(Command::AddRunToReport);
-    editor(&tab).apply(ReportEdit::Caption("In my words".into()));
+    let figure = latest(&tab);
+    editor(&tab).apply(ReportEdit::Text(figure, "In my words".into()));
     tab.wait_ms(2_000.0);
-    editor(&tab).apply(ReportEdit::Remove(0));
+    editor(&tab).apply(ReportEdit::Remove(figure));
     earlier_with(&tab, "In my words");
     editor(&tab).apply(ReportEdit::UndoRemove);
-    assert_eq!(editor(&tab).draft.sections[0].input.caption, "In my words");
+    assert_eq!(texts(&tab), ["In my words"]);
 }
 
 #[test]

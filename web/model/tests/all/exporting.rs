@@ -35,7 +35,7 @@ fn the_scenario_file_opens_the_same_run() {
     let mut tab = changed_run(&json!({"crash": {"node": "P2"}}));
     tab.run(Command::QuickExport(QuickExport::Scenario));
     let (name, text) = tab.take_download();
-    assert_eq!(name, "textbook.lightcone.json");
+    assert_eq!(name, "a-crash.lightcone.json");
     assert_eq!(hash_of_file(&name, &text), tab.hash());
 }
 
@@ -135,7 +135,7 @@ fn the_trace_file_has_the_records_of_the_page() {
         ..ExportOptions::figure()
     };
     let (name, text) = export(&mut tab, options);
-    assert_eq!(name, "lost.jsonl");
+    assert_eq!(name, "a-lost-message.jsonl");
     let records: Vec<Value> = text
         .lines()
         .map(|line| serde_json::from_str(line).expect("a line is JSON"))

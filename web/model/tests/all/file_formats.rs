@@ -45,23 +45,35 @@ fn each_text_format_has_its_file_name_and_syntax() {
     let formats: [(ExportFormat, &str, &[&str]); 7] = [
         (
             ExportFormat::Tex,
-            "textbook-page.tex",
+            "the-textbook-example-page.tex",
             &[r"\begin{tikzpicture}"],
         ),
-        (ExportFormat::Typst, "textbook-page.typ", &["#set page("]),
+        (
+            ExportFormat::Typst,
+            "the-textbook-example-page.typ",
+            &["#set page("],
+        ),
         (
             ExportFormat::Mermaid,
-            "textbook.mmd",
+            "the-textbook-example.mmd",
             &["\nsequenceDiagram\n"],
         ),
         (
             ExportFormat::PlantUml,
-            "textbook.puml",
+            "the-textbook-example.puml",
             &["\n@startuml", "\n@enduml"],
         ),
-        (ExportFormat::Shiviz, "textbook.shiviz", &[r#"{"P1":1"#]),
-        (ExportFormat::Csv, "textbook.csv", &["\nid,"]),
-        (ExportFormat::JsonLines, "textbook.jsonl", &["\n{\"id\":"]),
+        (
+            ExportFormat::Shiviz,
+            "the-textbook-example.shiviz",
+            &[r#"{"P1":1"#],
+        ),
+        (ExportFormat::Csv, "the-textbook-example.csv", &["\nid,"]),
+        (
+            ExportFormat::JsonLines,
+            "the-textbook-example.jsonl",
+            &["\n{\"id\":"],
+        ),
     ];
     for (format, expected_name, parts) in formats {
         tab.run(Command::ExportDialog(ExportCommand::Open));

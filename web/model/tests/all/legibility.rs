@@ -11,7 +11,7 @@ use lightcone_diagram::Choices;
 use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Rect, Scene, SceneItem, Shape, ShapeOwner};
 use lightcone_diagram::{Axis, DetailLevel};
-use lightcone_exercises::report::{ReportFigures, complete_table};
+use lightcone_exercises::report::{DrawnRun, complete_table};
 use lightcone_figures::{ViewId, ViewSource};
 use lightcone_model::features::guide::GuideCommand;
 use lightcone_model::page::command::Command;
@@ -250,8 +250,8 @@ fn report_figures_are_legible() {
                 detail,
                 ..session.choices()
             };
-            let report = ReportFigures::of(session.run(), Axis::Story, choices, range, &[]);
-            for (i, figure) in report.figures.iter().enumerate() {
+            let report = DrawnRun::of(session.run(), Axis::Story, choices, range, &[]);
+            for (i, figure) in report.picture.unwrap().pages(232.0).iter().enumerate() {
                 let overlaps = find_overlaps(figure).into_iter();
                 flaws.extend(overlaps.map(|flaw| format!("page {i}, {detail:?}: {flaw}")));
             }

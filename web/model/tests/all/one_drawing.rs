@@ -244,7 +244,7 @@ fn assert_same(tab: &Tab, on_screen: &Scene, figure: &RunFigure, context: &str) 
     );
     // A clock without room is counted in the note.
     let has_vectors = tab.session().view.detail.clock_labels() == ClockLabels::Vector;
-    if has_vectors && figure.scene.clockless + on_screen.clockless == 0 {
+    if has_vectors && figure.scene.counts.clockless + on_screen.counts.clockless == 0 {
         assert_eq!(vectors(&figure.scene), vectors(on_screen), "{context}");
     }
 

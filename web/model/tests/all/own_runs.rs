@@ -292,10 +292,9 @@ fn a_report_keeps_exactly_the_pictures_that_were_added() {
     tab.run(ExportCommand::View(options, choice, Destination::Report).into());
     tab.run(ExportCommand::AddToReport(options).into());
     tab.run(ExportCommand::AddToReport(options).into());
-    assert_eq!(editor(&tab).draft.sections.len(), 2);
+    assert_eq!(editor(&tab).draft.blocks.len(), 2);
     let added = pages(&tab);
     assert_contains(&added[0], "PrWr");
-    assert_contains(&added.concat(), "Open the run in Lightcone");
 
     let mut other = tab.new_tab("");
     let stored = saved(&other.browser, Kind::Report)[0].version;
@@ -310,6 +309,6 @@ fn small_figures_share_a_page_of_a_report() {
         tab.paste(script);
         tab.run(ExportCommand::AddToReport(ExportOptions::figure()).into());
     }
-    assert_eq!(editor(&tab).draft.sections.len(), 2);
+    assert_eq!(editor(&tab).draft.blocks.len(), 2);
     assert_eq!(pages(&tab).len(), 1);
 }

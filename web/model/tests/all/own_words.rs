@@ -100,7 +100,7 @@ fn the_choice_of_steps_does_not_reach_the_next_export() {
         ..first_step()
     };
     tab.run(ExportCommand::Save(options).into());
-    assert_eq!(tab.take_download().0, "raft-lock-page-step-1.svg");
+    assert_eq!(tab.take_download().0, "a-crash-page-step-1.svg");
     tab.run(ExportCommand::Open.into());
     let next = tab.page.export.dialog_options.unwrap();
     assert_eq!(next.format, ExportFormat::Svg);

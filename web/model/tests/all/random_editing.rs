@@ -1,7 +1,7 @@
 //! Mixes all that a user does to their work, and then looks for every text that has rested.
 
 use crate::helpers::{earlier_versions, saved};
-use crate::reports::editor;
+use crate::reports::{editor, texts};
 use crate::saved_work::{EXPERIMENT, TASKS, assignment_link, set_storage_full, solve, solved};
 use crate::tab::Tab;
 use lightcone_base::random::Rng;
@@ -47,7 +47,7 @@ fn shown_text(tab: &Tab, kind: Kind) -> Option<String> {
             Some(rejected.unwrap_or(running.into()))
         }
         Kind::Report => {
-            let caption = || editor(tab).draft.sections[0].input.caption.clone();
+            let caption = || texts(tab).remove(0);
             page.documents.report_open.then(caption)
         }
         _ => (!page.on_start_screen).then(|| tab.session().typed_script()),
@@ -58,7 +58,10 @@ fn type_text(tab: &mut Tab, kind: Kind, text: String) {
     match kind {
         Kind::Experiment => tab.run(ExperimentCommand::Type(text).into()),
         Kind::Program => tab.run(ProgramCommand::Edit(text).into()),
-        Kind::Report => editor(tab).apply(ReportEdit::Caption(text)),
+        Kind::Report => {
+            let figure = editor(tab).draft.blocks[0].id;
+            editor(tab).apply(ReportEdit::Text(figure, text));
+        }
         _ => tab.run(ScriptCommand::Edit(text).into()),
     }
 }

@@ -556,17 +556,22 @@ fn a_log_without_clocks_keeps_the_chosen_processes_and_bands() {
 }
 
 #[test]
-fn the_reports_on_single_runs_become_sections() {
+fn the_reports_on_single_runs_join_one_report() {
     let browser = restarted_browser("documents.storage.json");
     let mut tab = Tab::open_in(browser, "#lab=vector-clocks&scenario=textbook");
     tab.run(Command::AddRunToReport);
     tab.follow_link("#lab=program/first");
     tab.run(Command::AddRunToReport);
+    assert_eq!(
+        crate::reports::texts(&tab)[1..3],
+        ["Three clocks", "## Lab 2"]
+    );
     let draft = &crate::reports::editor(&tab).draft;
     assert_eq!([&draft.title, &draft.name], ["Lab 1", "Zoë King"]);
-    assert_eq!(draft.sections[0].input.caption, "Three clocks");
-    assert_eq!(draft.sections[0].input.questions, [["P1.1", "P1.2"]]);
-    assert_eq!(draft.sections[1].heading(), "Lab 2");
+    assert_eq!(
+        draft.figures().next().unwrap().1.questions,
+        [["P1.1", "P1.2"]]
+    );
 }
 
 #[test]
@@ -715,16 +720,25 @@ fn a_report_keeps_its_runs_and_its_experiment() {
     let name = "e02deab2/report.storage.json";
     let browser = restarted_browser(name);
     let mut tab = Tab::open_in(browser, "#lab=vector-clocks&scenario=textbook");
-    tab.run(Command::AddRunToReport);
+    tab.run(Command::Report { open: true });
+    let texts = crate::reports::texts(&tab);
+    // Each heading is one still, or else starts its figure's caption.
+    let mut remaining = texts.iter().map(|text| text.trim_start_matches("## "));
+    for heading in expected(name)["headings"].as_array().unwrap() {
+        let heading = heading.as_str().unwrap();
+        assert!(
+            remaining.any(|text| text.starts_with(heading)),
+            "{heading}: {texts:?}"
+        );
+    }
+    assert_eq!(texts[2], "Three clocks");
     let mut editor = crate::reports::editor(&tab);
     let draft = &editor.draft;
-    let headings = Vec::from_iter(draft.sections.iter().map(|section| section.heading()));
-    assert_eq!(json!(headings), expected(name)["headings"]);
     assert_eq!([&draft.title, &draft.name], ["Lab 3", "Zoë King"]);
-    assert_eq!(draft.sections[0].input.caption, "Three clocks");
-    assert_eq!(draft.sections[0].input.questions, [["P1.1", "P2.1"]]);
-    assert!(draft.sections[1].visible_only);
-    let document = editor.document().expect("every section can be drawn");
+    let figures = Vec::from_iter(draft.figures().map(|(_, figure)| figure));
+    assert_eq!(figures[0].questions, [["P1.1", "P2.1"]]);
+    assert!(figures[1].visible_only);
+    let document = editor.document().expect("every figure can be drawn");
     assert!(document.pages().len() >= 3);
 }
 

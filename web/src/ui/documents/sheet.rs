@@ -2,13 +2,11 @@
 
 mod form;
 
-use super::{
-    DocumentEditor, PREVIEW_DEBOUNCE_MS, ZIP_MEDIA_TYPE, button, file_name_from_title,
-    render_preview,
-};
+use super::{DocumentEditor, PREVIEW_DEBOUNCE_MS, ZIP_MEDIA_TYPE, button, render_preview};
 use crate::platform;
 use gloo_timers::callback::Timeout;
 use lightcone_base::decode::decode;
+use lightcone_base::format::file_stem_of;
 use lightcone_base::json::strip_comments;
 use lightcone_diagram::scene::theme::Theme;
 use lightcone_exercises::sheet::{ClassSheets, SheetSpec, decode_class_list};
@@ -206,7 +204,7 @@ impl SheetDialog {
             }
             Msg::SaveSpec => platform::download_text(
                 &self.spec.to_json(),
-                &file_name_from_title(&self.spec.title, ".sheet.json"),
+                &format!("{}.sheet.json", file_stem_of(&self.spec.title)),
                 "application/json",
             ),
             Msg::Cancel => (self.is_saving, self.timer) = (false, None),
@@ -361,7 +359,7 @@ fn apply_picked_file(
 }
 
 fn save_output(sheets: &ClassSheets, output: SheetOutput, on_error: Callback<String>) {
-    let name = |suffix: &str| file_name_from_title(sheets.title(), suffix);
+    let name = |suffix: &str| file_stem_of(sheets.title()) + suffix;
     let pdf = |pages, suffix| {
         let file = FigureFile {
             name: name(suffix),

@@ -79,12 +79,6 @@ pub(crate) fn ExportDialog(props: &Props) -> Html {
                         *subject,
                         subject.setter().into(),
                     ) }
-                    <button
-                        title="Adds the whole run to your report, with its table and questions"
-                        onclick={send(&props.on_command, Command::AddRunToReport)}
-                    >
-                        { "Report…" }
-                    </button>
                 }
                 { manual_link(if props.file.is_some() {
                     "figures.html#logs-and-histories"

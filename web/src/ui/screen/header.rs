@@ -283,6 +283,7 @@ fn run_menu_items(s: &Session, on_command: &Callback<Command>) -> Html {
 pub(crate) fn page_menu_items(theme: Theme, on_command: &Callback<Command>) -> Html {
     html! {
         <>
+            { menu_item("Report", "Your text and figures", Command::Report { open: true }, on_command) }
             { menu_item(
             if theme == Theme::Dark {
                 "Light theme"

@@ -65,9 +65,9 @@ fn count_missing(scene: &Scene, told: &[RecordId]) -> usize {
         drawn.insert(arrow.origin);
         drawn.extend(arrow.end);
     }
-    let (labelled, rounds) = scene.named;
+    let (labelled, rounds) = scene.counts.named;
     let undrawn = told.iter().filter(|id| !drawn.contains(id)).count();
-    undrawn + (rounds - labelled + scene.clockless) as usize
+    undrawn + (rounds - labelled + scene.counts.clockless) as usize
 }
 
 /// What covers an area.

@@ -2,26 +2,19 @@
 
 use crate::layout::axis::{lay_out_along_axis, visible_records};
 use crate::layout::caption::{add_paragraph, add_steps};
-use crate::layout::defects::{Defects, footprint_of};
+use crate::layout::defects::Defects;
 use crate::layout::legend::add_footer_of_view;
 use crate::layout::preset::FigurePreset;
 use crate::layout::rows::{StepLettering, VerticalLayout};
 use crate::layout::view::DiagramView;
-use crate::scene::{Rect, Scene, SceneItem};
+use crate::scene::Scene;
 use crate::select::caption::{Caption, FigureText};
 use crate::select::source::Source;
 use lightcone_trace::RecordId;
-use std::ops::Range;
 
 /// The share of a slide that the diagram keeps, however long the caption is.
 const SLIDE_DIAGRAM_FRACTION: f32 = 0.5;
 const BOTTOM_MARGIN: f32 = 3.0;
-/// A page rather cuts through something than stays emptier than this.
-const PAGE_FILL_MIN: f32 = 0.55;
-/// A shape of at most this height is a mark or a word, which a page must not cut.
-const SMALL_SHAPE_PX: f32 = 30.0;
-/// How far a break may move from the edge of a step, to pass a word that lies on it.
-const NUDGES: [f32; 7] = [0.0, 4.0, -4.0, 8.0, -8.0, 14.0, -14.0];
 
 /// A finished figure.
 #[derive(Clone, Debug)]
@@ -31,13 +24,6 @@ pub struct RunFigure {
     pub text: FigureText,
     height_max_mm: Option<f32>,
     has_dropped_sentences: bool,
-    /// Where a page may end, from the top.
-    breaks: Vec<f32>,
-    /// Only the closing sentence and the legend lie below this.
-    steps_end: f32,
-    /// If the steps are rows: the strip with the lanes' names, and the lower edge of each row.
-    names: Option<Range<f32>>,
-    row_ends: Vec<f32>,
     /// Each step's number, and the height that the figure would have if it ended after its row.
     heights_by_step: Vec<(usize, f32)>,
     /// The records that must be drawn, because a sentence tells them.
@@ -70,10 +56,6 @@ impl RunFigure {
             text,
             height_max_mm: view.paper().map(|paper| paper.height_max_mm),
             has_dropped_sentences: view.paper().is_some_and(|paper| paper.omits_sentences),
-            breaks: Vec::new(),
-            steps_end: f32::MAX,
-            names: None,
-            row_ends: Vec::new(),
             heights_by_step: Vec::new(),
             told: source.drawable_records(&view.selection, &view.pointer, &records),
         };
@@ -87,12 +69,11 @@ impl RunFigure {
             }
             figure.scene = body.scene;
             let names_end = figure.scene.plot.map_or(0.0, |plot| plot.y);
-            figure.names = Some(heading.height..heading.height + names_end);
-            figure
-                .row_ends
-                .extend(body.row_edges[1..].iter().map(|y| y + heading.height));
+            let names = heading.height..heading.height + names_end;
+            let row_ends = Vec::from_iter(body.row_edges[1..].iter().map(|y| y + heading.height));
+            figure.scene.breaks.names = row_ends.last().map(|&end| (names, end));
             figure.add_heading(heading);
-            figure.add_text_below_rows(source, &view, &below);
+            figure.add_text_below_rows(source, &view, &below, row_ends);
             if is_slide(&view) {
                 figure.scene.height = figure.scene.height.max(view.width * 9.0 / 16.0);
             }
@@ -102,7 +83,13 @@ impl RunFigure {
         figure
     }
 
-    fn add_text_below_rows(&mut self, source: Source, view: &DiagramView, below: &TextBelow) {
+    fn add_text_below_rows(
+        &mut self,
+        source: Source,
+        view: &DiagramView,
+        below: &TextBelow,
+        row_ends: Vec<f32>,
+    ) {
         let rows_end = self.scene.height;
         let edges = below.add_to(&mut self.scene, 1);
         add_footer_of_view(&mut self.scene, source, view);
@@ -110,16 +97,17 @@ impl RunFigure {
         let text_end = edges.last().copied().unwrap_or(0.0);
         let steps = view.selection.excerpt.events.iter();
         let numbers = steps.filter_map(|event| event.number);
-        for (row, (number, row_end)) in numbers.zip(&self.row_ends).enumerate() {
+        for (row, (number, row_end)) in numbers.zip(&row_ends).enumerate() {
             let later_text = edges.get(row + 1).map_or(0.0, |edge| text_end - edge);
             self.heights_by_step.push((
                 number,
                 self.scene.height - (rows_end - row_end) - later_text,
             ));
         }
-        self.breaks = [self.row_ends.clone(), edges].concat();
+        let breaks = &mut self.scene.breaks;
+        breaks.preferred = [row_ends, edges].concat();
         // The legend does not get a page of its own.
-        self.steps_end = self.breaks.pop().unwrap_or(f32::MAX);
+        breaks.body_end = breaks.preferred.pop();
     }
 
     fn lay_out_along_axis(
@@ -151,9 +139,10 @@ impl RunFigure {
         if let Some(clip) = self.scene.clip {
             let rows = self.scene.rows.len() + 1;
             let row_end = |row: usize| clip.y + clip.h * row as f32 / rows as f32;
-            self.breaks.extend((1..rows).map(row_end));
+            self.scene.breaks.preferred.extend((1..rows).map(row_end));
         }
-        self.breaks.extend(below.add_to(&mut self.scene, columns));
+        let edges = below.add_to(&mut self.scene, columns);
+        self.scene.breaks.preferred.extend(edges);
     }
 
     fn add_heading(&mut self, heading: Scene) {
@@ -214,93 +203,10 @@ impl RunFigure {
         Some(text + ", and a PDF continues on further pages")
     }
 
-    /// The figure as pages that fit. Each further one repeats the lanes' names.
+    /// The figure as pages that fit.
     pub fn pages(&self) -> Vec<Scene> {
-        let Some(height_max) = self.exceeded_height() else {
-            return vec![self.scene.clone()];
-        };
-        let bounds = |item: &SceneItem| footprint_of(&item.shape).bounds();
-        let extents = Vec::from_iter(self.scene.items.iter().map(bounds));
-        let rows_end = self.row_ends.last().copied().unwrap_or(0.0);
-        let mut pages = Vec::new();
-        let mut start = 0.0;
-        while start < self.scene.height {
-            let continues_rows = 0.0 < start && start < rows_end;
-            let names = if continues_rows {
-                self.names.clone()
-            } else {
-                None
-            };
-            let room = height_max - names.as_ref().map_or(0.0, |names| names.end - names.start);
-            let end = self.end_of_page(&extents, start, room);
-            let mut page = Scene {
-                width: self.scene.width,
-                millimetres: self.scene.millimetres,
-                orientation: self.scene.orientation,
-                ..Scene::default()
-            };
-            if let Some(names) = names {
-                self.copy_strip(&extents, names, &mut page);
-                page.items.retain(|item| !item.clipped);
-            }
-            self.copy_strip(&extents, start..end, &mut page);
-            pages.push(page);
-            start = end;
-        }
-        pages
-    }
-
-    /// The last break that fits and cuts no mark or word. Without one, any place that cuts nothing,
-    /// or else the end of the room.
-    fn end_of_page(&self, extents: &[Rect], start: f32, room: f32) -> f32 {
-        if self.scene.height <= start + room {
-            return self.scene.height;
-        }
-        let cuts_nothing = |y: &f32| {
-            let is_cut = |rect: &Rect| rect.y + 1.0 < *y && *y < rect.bottom() - 1.0;
-            !extents
-                .iter()
-                .any(|rect| self.is_small(rect) && is_cut(rect))
-        };
-        let allowed = start + PAGE_FILL_MIN * room..=start + room;
-        let breaks = self.breaks.iter().rev();
-        let nudged = breaks.flat_map(|y| NUDGES.map(|nudge| y + nudge));
-        // The last page needs more than the legend.
-        let lowest = (start + room).min(self.steps_end - SMALL_SHAPE_PX);
-        let anywhere = (0..(room / 4.0) as u32).map(|step| lowest - step as f32);
-        let mut places = nudged.chain(anywhere).filter(|y| allowed.contains(y));
-        places.find(cuts_nothing).unwrap_or(start + room)
-    }
-
-    /// Whether a shape is a mark or a word, which belongs on one page.
-    fn is_small(&self, extent: &Rect) -> bool {
-        extent.h <= SMALL_SHAPE_PX && extent.w <= self.scene.width / 2.0
-    }
-
-    /// Adds a horizontal strip of the scene below a page. Bands and arrows are clipped to it.
-    fn copy_strip(&self, extents: &[Rect], strip: Range<f32>, page: &mut Scene) {
-        let shift = page.height - strip.start;
-        for (item, extent) in self.scene.items.iter().zip(extents) {
-            let is_inside = match item.clipped && !self.is_small(extent) {
-                true => extent.y < strip.end && extent.bottom() > strip.start,
-                false => strip.contains(&(extent.y + extent.h / 2.0)),
-            };
-            if is_inside {
-                let mut item = item.clone();
-                item.shape.shift(0.0, shift);
-                item.part = None;
-                page.items.push(item);
-            }
-        }
-        page.clip = self.scene.clip.map(|clip| {
-            let top = clip.y.max(strip.start);
-            Rect {
-                y: top + shift,
-                h: (clip.bottom().min(strip.end) - top).max(0.0),
-                ..clip
-            }
-        });
-        page.height += strip.end - strip.start;
+        self.scene
+            .pages(self.height_max_mm.unwrap_or(f32::INFINITY))
     }
 }
 

@@ -296,9 +296,9 @@ impl<'a> Fitter<'a> {
                 .is_some_and(|scale| scale.length() as f32 > room + 1.0);
             let (missing, misleading) = if is_slide {
                 let figure = self.figure(&view);
-                (figure.scene.clockless, figure.defects().misleading())
+                (figure.scene.counts.clockless, figure.defects().misleading())
             } else if self.has_clocks() {
-                (lay_out(self.source, &view).clockless, 0)
+                (lay_out(self.source, &view).counts.clockless, 0)
             } else {
                 (0, 0)
             };
@@ -630,7 +630,7 @@ impl<'a> Fitter<'a> {
                 footer: false,
                 ..self.view.clone()
             };
-            let missing = lay_out(self.source, &lanes_only).clockless;
+            let missing = lay_out(self.source, &lanes_only).counts.clockless;
             if missing < best.0 {
                 best = (missing, self.view.clone());
             }

@@ -313,10 +313,10 @@ impl LogGeometry {
         }
         remarks.extend(self.missing_arrows.clone());
         remarks.extend(self.explain_clocks(execution));
-        if scene.clockless > 0 {
+        if scene.counts.clockless > 0 {
             remarks.push(format!(
                 "No room for {}.",
-                pluralize(scene.clockless, "clock", "clocks")
+                pluralize(scene.counts.clockless, "clock", "clocks")
             ));
         }
     }
@@ -399,7 +399,7 @@ impl LogRow<'_> {
         for (label, place) in placement.placed(&sketch.chart) {
             painter.write_words(&sketch, label, place, &lines);
         }
-        painter.scene.named =
+        painter.scene.counts.named =
             placement.count(&sketch.chart, |subject| *subject == Subject::Message);
         if let Some(cut) = viewport.cut {
             cut.draw(self, &mut painter);

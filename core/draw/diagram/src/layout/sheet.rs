@@ -180,8 +180,11 @@ fn append_row(scene: &mut Scene, row: Scene, offset: f32) {
         !matches!(symbol, LegendSymbol::Band(_))
     });
     scene.footer.note.merge(row.footer.note);
-    scene.named = (scene.named.0 + row.named.0, scene.named.1 + row.named.1);
-    scene.clockless += row.clockless;
+    scene.counts.named = (
+        scene.counts.named.0 + row.counts.named.0,
+        scene.counts.named.1 + row.counts.named.1,
+    );
+    scene.counts.clockless += row.counts.clockless;
     scene.height += row.height;
     for area in [&mut scene.clip, &mut scene.plot].into_iter().flatten() {
         area.h += row.height;

@@ -23,12 +23,13 @@ impl Scene {
             height: self.height,
             millimetres: self.millimetres,
             items,
+            breaks: self.breaks.clone(),
             ..Scene::default()
         }
     }
 }
 
-fn parts_within(mut shape: Shape, clip: Rect) -> Vec<Shape> {
+pub(crate) fn parts_within(mut shape: Shape, clip: Rect) -> Vec<Shape> {
     let clamped = |(x, y): Point| {
         (
             x.clamp(clip.x, clip.right()),

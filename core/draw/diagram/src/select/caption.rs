@@ -3,6 +3,7 @@
 use super::highlights::Highlights;
 use super::selection::Selection;
 use super::source::Source;
+use lightcone_base::format::join_sentences;
 use lightcone_engine::Run;
 use lightcone_engine::story::{Story, builder_for_clocks, part_for_clocks};
 use lightcone_spec::ClockLabels;
@@ -60,6 +61,13 @@ pub struct Caption {
     pub link: Option<String>,
 }
 
+impl Caption {
+    /// The title and the settings as the sentences under a figure in a document.
+    pub fn in_one_line(&self) -> String {
+        join_sentences(&[&self.title, &self.settings])
+    }
+}
+
 /// A sentence for a run whose links may lose messages, but have not. A reader would look for them.
 fn missing_loss(run: &Run) -> Option<&'static str> {
     let scenario = run.scenario();
@@ -107,14 +115,9 @@ impl Caption {
         sentences.extend(story.conditions.iter().cloned());
         sentences.extend(missing_loss(run).map(String::from));
         sentences.push(format!("Seed {}", scenario.seed));
-        for sentence in &mut sentences {
-            if !sentence.ends_with(['.', '?', '!']) {
-                sentence.push('.');
-            }
-        }
         Caption {
             title,
-            settings: sentences.join(" "),
+            settings: join_sentences(&Vec::from_iter(sentences.iter().map(String::as_str))),
             link: link.map(String::from),
         }
     }

@@ -124,6 +124,13 @@ pub(crate) const PROFILE: ScriptProfile = {
         include_str!("../../experiments/repair.lightcone"),
     ];
     profile.answers = Answers::Replies;
+    profile.main_measures = &[
+        "latency",
+        "hold-back-time",
+        "messages",
+        "throughput",
+        "success-share",
+    ];
     profile.measures = const {
         &[
             MeasureSpec::new("hold-back-time", "Mean hold-back time", "ms"),

@@ -93,6 +93,13 @@ pub(crate) const PROFILE: ScriptProfile = {
         include_str!("../../experiments/protocols.lightcone"),
     ];
     profile.answers = Answers::Replies;
+    profile.main_measures = &[
+        "hit_percent",
+        "bus_transactions",
+        "write_backs",
+        "bus_busy_percent",
+        "latency",
+    ];
     profile.measures = const {
         &[
             MeasureSpec::new("hit_percent", "Hit ratio", "%"),

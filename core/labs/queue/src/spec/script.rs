@@ -132,6 +132,13 @@ pub(crate) const PROFILE: ScriptProfile = {
         include_str!("../../experiments/lag.lightcone"),
     ];
     profile.answers = Answers::Replies;
+    profile.main_measures = &[
+        "delivery_us_mean",
+        "peak-lag",
+        "processed_a_second",
+        "duplicates",
+        "latency",
+    ];
     profile.measures = const {
         &[
             MeasureSpec::new("delivery_us_mean", "Mean time to delivery", "ms"),

@@ -125,6 +125,14 @@ pub(crate) const PROFILE: ScriptProfile = {
         include_str!("../../experiments/load.lightcone"),
     ];
     profile.answers = Answers::Replies;
+    profile.main_measures = &[
+        "acquisition_us_mean",
+        "time-without-leader",
+        "election_us_mean",
+        "consensus_us_mean",
+        "throughput",
+        "messages",
+    ];
     profile.measures = const {
         &[
             MeasureSpec::new("time-without-leader", "Time without a leader", "ms").idle(),

@@ -136,6 +136,13 @@ pub(crate) const PROFILE: ScriptProfile = {
         include_str!("../../experiments/session.lightcone"),
     ];
     profile.answers = Answers::Replies;
+    profile.main_measures = &[
+        "waiting_us_mean",
+        "handover_us_mean",
+        "watch_notifications",
+        "double_belief_us",
+        "messages",
+    ];
     profile.measures = const {
         &[
             MeasureSpec::new("waiting_us_mean", "Mean wait for a lock", "ms"),

@@ -122,12 +122,12 @@ impl Experiment {
         all
     }
 
-    /// A line that sends the lab's usual requests: the first workload of its examples.
+    /// A line that sends the lab's usual requests: the first workload of its examples, or else the last line of the first.
     pub fn offered_requests(&self) -> Option<String> {
-        let examples = self.base.lab.script_profile().experiments.iter();
-        let line = examples
-            .flat_map(|text| text.lines())
-            .find(|line| line.starts_with("workload "))?;
+        let examples = self.base.lab.script_profile().experiments;
+        let mut all = examples.iter().flat_map(|text| text.lines());
+        let workload = all.find(|line| line.starts_with("workload "));
+        let line = workload.or_else(|| examples.first()?.lines().next_back())?;
         // The example may vary the rate.
         Some(line.replace("rate=$rate", OFFERED_PACE))
     }
@@ -201,7 +201,7 @@ impl Experiment {
 }
 
 /// Replaces the first line with this keyword, or adds one.
-fn with_line(text: &str, keyword: &str, rest: &str) -> String {
+pub(super) fn with_line(text: &str, keyword: &str, rest: &str) -> String {
     let directives = directives(&lines(text));
     let end = directives
         .last()

@@ -117,6 +117,7 @@ impl Experiment {
         let mut outcome = check_rules(&run);
         outcome.unanswered = measured.unanswered;
         outcome.failed = measured.failed;
+        outcome.requests = measured.requests.len() as u64;
         let limit = match compiled.ending {
             _ if !is_complete => Some(format!(
                 "the limit of {} events ends the run",
@@ -154,7 +155,22 @@ impl Experiment {
     }
 
     fn add_values(&self, outcome: &mut Outcome, measured: &Measurements, is_cut_short: bool) {
-        for (index, (_, Measure { key, name, .. })) in self.measures.iter().enumerate() {
+        let own = self.base.lab.script_profile().measures;
+        for (
+            index,
+            (
+                _,
+                Measure {
+                    key, name, unit, ..
+                },
+            ),
+        ) in self.measures.iter().enumerate()
+        {
+            let is_of_requests = measured.request_keys.contains(key)
+                || own.iter().any(|own| own.key == *key && own.needs_requests);
+            if is_of_requests && *unit == "ms" && measured.unanswered + measured.failed > 0 {
+                outcome.partial.push(index);
+            }
             let found = measured.values.iter().find(|(other, _)| other.key == *key);
             let value = found.and_then(|(_, value)| *value);
             if value.is_none() {

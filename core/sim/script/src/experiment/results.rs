@@ -90,6 +90,11 @@ pub struct Outcome {
     /// The indices of the values that the end of the run has cut short.
     #[serde(default)]
     pub bounds: Vec<usize>,
+    /// The indices of the durations that leave out the requests which have not succeeded.
+    #[serde(default)]
+    pub partial: Vec<usize>,
+    #[serde(default)]
+    pub requests: u64,
     /// Whether all safety rules hold. `None` if one was not checked.
     pub is_safe: Option<bool>,
     /// Clauses about whatever a reader of the values has to know.
@@ -106,6 +111,8 @@ pub struct Distribution {
     /// How many samples are only bounds.
     pub bound_count: usize,
     lowest_bound: Option<u64>,
+    /// If the samples leave out requests: how many have succeeded, and how many there are.
+    pub counted_requests: Option<(u64, u64)>,
 }
 
 impl Distribution {
@@ -187,7 +194,18 @@ impl Results {
         let bounds = samples
             .iter()
             .filter(|(_, run)| self.outcomes[*run].bounds.contains(&measure));
+        let outcomes = || self.runs_of(group).map(|(_, outcome)| outcome);
+        let counted_requests = outcomes()
+            .any(|outcome| outcome.partial.contains(&measure))
+            .then(|| {
+                let all: u64 = outcomes().map(|outcome| outcome.requests).sum();
+                let missing: u64 = outcomes()
+                    .map(|outcome| outcome.unanswered + outcome.failed)
+                    .sum();
+                (all.saturating_sub(missing), all)
+            });
         Distribution {
+            counted_requests,
             bound_count: bounds.clone().count(),
             lowest_bound: bounds.map(|(value, _)| *value).next(),
             samples,

@@ -9,7 +9,6 @@ use lightcone_diagram::{
 };
 use lightcone_engine::Run;
 use lightcone_engine::story::Story;
-use lightcone_export::picture::caption_words;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::RecordId;
 use lightcone_trace::causality::is_event;
@@ -19,38 +18,42 @@ use std::ops::Range;
 /// The most events in a report that draws or lists each, and the most steps in any other.
 const EVENTS_MAX: usize = 200;
 const STEPS_MAX: usize = 60;
-/// The greatest height of a figure. It leaves room for the report's title and the section's heading
+/// The greatest height of a figure. It leaves room for the report's title and the caption
 /// on an A4 page.
 const HEIGHT_MAX_MM: f32 = 232.0;
 
-/// The pages of a run's figure, and the events in them.
+/// A run's figure, and the events in it.
 #[derive(Debug, Default)]
-pub struct ReportFigures {
-    pub figures: Vec<Scene>,
+pub struct DrawnRun {
+    /// `None` if no event is in its range.
+    pub picture: Option<Scene>,
     pub events: BTreeSet<RecordId>,
     /// Says which run this is, and how much of it is shown.
-    pub extent: String,
+    pub caption: String,
     /// Whether the user has chosen clock labels. The report then lists the events.
     pub shows_clocks: bool,
 }
 
-impl ReportFigures {
+impl DrawnRun {
     /// Draws the records in `range`, or else all that the choices select. It names the events in some
-    /// [questions](super::ReportInput::questions).
+    /// [questions](super::CausalQuestion::to_entry).
     pub fn of(
         run: &Run,
         axis: Axis,
         choices: Choices,
         range: Option<Range<RecordId>>,
         questions: &[[String; 2]],
-    ) -> ReportFigures {
-        let mut drawn = ReportFigures {
-            extent: caption_words(run, None),
+    ) -> DrawnRun {
+        let mut drawn = DrawnRun {
+            caption: run
+                .scenario()
+                .replacements()
+                .apply(&Caption::of(run, None).in_one_line()),
             shows_clocks: choices.labels != ClockLabels::None,
-            ..ReportFigures::default()
+            ..DrawnRun::default()
         };
         if range.as_ref().is_some_and(Range::is_empty) {
-            drawn.extent += " This part of the run has no events.";
+            drawn.caption += " This part of the run has no events.";
             return drawn;
         }
 
@@ -66,21 +69,21 @@ impl ReportFigures {
         let mut figure = builder.draw(&view);
         // If some events have no room for their names, redraw on the story axis, since only that
         // axis can make room for every name.
-        if figure.scene.clockless > 0 && axis != Axis::Story {
+        if figure.scene.counts.clockless > 0 && axis != Axis::Story {
             figure = builder.draw(&builder.fit(Axis::Story, range.clone()));
         }
 
-        drawn.figures = figure.pages();
         drawn.events = named_events(run, &figure.scene);
+        drawn.picture = Some(figure.scene);
         let trace = run.trace();
         if let Some(range) = range.filter(|range| *range != trace.ids()) {
             let [from, to] =
                 [range.start, range.end - 1].map(|id| format_ms(trace.record(id).at_us));
-            drawn.extent += &format!(" Only the part from {from} to {to} is shown.");
+            drawn.caption += &format!(" Only the part from {from} to {to} is shown.");
         }
         let is_unlisted = |id: RecordId| is_event(trace.record(id)) && !drawn.events.contains(&id);
         if drawn.shows_clocks && (first..limit.unwrap_or(end)).any(is_unlisted) {
-            drawn.extent += " Routine events are counted but not listed.";
+            drawn.caption += " Routine events are counted but not listed.";
         }
         drawn
     }

@@ -1,6 +1,6 @@
 //! "Which events are concurrent?" and "is this cut consistent?"
 
-use super::{answer_happened_before, find_event, format_question};
+use super::happened_before::{answer_happened_before, find_event, format_question};
 use lightcone_base::clock::Relation;
 use lightcone_diagram::index::tooltips;
 use lightcone_diagram::{DiagramIndex, display_event_name, drawn_event_name, event_name};
@@ -118,7 +118,7 @@ impl CausalQuestion {
         Self::Cut(bounds.iter().enumerate().filter_map(last_inside).collect())
     }
 
-    /// The question as an entry of [`ReportInput::questions`](super::ReportInput::questions).
+    /// The question as a report stores it. "Is a → b?" is the pair of the [events' names](super::event_name).
     pub fn to_entry(&self, run: &Run) -> [String; 2] {
         let (tag, events) = match self {
             Self::Concurrent(event) => (CONCURRENT_TAG, event.as_slice()),
@@ -228,7 +228,7 @@ fn answer_cut(names: &EventNames<'_>, last_events: &[RecordId]) -> Result<Causal
     })
 }
 
-/// The events that some entries of [`ReportInput::questions`](super::ReportInput::questions) name.
+/// The events that some [entries](CausalQuestion::to_entry) name.
 /// Sorted.
 pub(super) fn events_in_questions(run: &Run, questions: &[[String; 2]]) -> Vec<RecordId> {
     let names = questions.iter().flatten().flat_map(|names| names.lines());
@@ -258,7 +258,7 @@ pub fn move_questions(questions: &mut [[String; 2]], old: &Run, new: &Run) {
     }
 }
 
-/// An entry of [`ReportInput::questions`](super::ReportInput::questions) as a sentence, with its
+/// An [entry](CausalQuestion::to_entry) as a sentence, with its
 /// answer or the reason why it has none.
 pub fn question_and_answer(run: &Run, entry: &[String; 2]) -> (String, Result<String, String>) {
     let [tag, subjects] = entry;

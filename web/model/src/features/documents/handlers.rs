@@ -1,17 +1,16 @@
-//! Opens, saves, prints and shares exercises, and opens the sheet and report dialogs.
+//! Opens, saves, prints and shares exercises, and opens the sheet dialog.
 
-use super::report::{Content, ReportEditor, SavedPicture, SavedRun, Section};
+use super::report::ReportEditor;
 use super::{ExerciseCommand, ExerciseId, answers, build, default_id};
-use crate::features::export::{self, short_link};
+use crate::features::export;
+use crate::page::Page;
 use crate::page::command::Command;
 use crate::page::platform::FigureFile;
-use crate::page::{Message, Page};
 use crate::persistence::share_link::{self, Link};
-use crate::persistence::work::{Item, Kind, Version};
+use crate::persistence::work::Version;
 use lightcone_diagram::scene::theme::Theme;
 use lightcone_diagram::write::svg;
 use lightcone_scenario::{Audience, Shared};
-use lightcone_script::experiment::Results;
 use lightcone_split::split_point;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -111,51 +110,6 @@ pub(crate) fn follow_items(page: &mut Page) {
         editor.borrow_mut().follow_item();
     }
     answers::load(page);
-}
-
-pub(crate) fn show_report_dialog(page: &mut Page, open: bool) {
-    page.store.view(|s| s.player_mut().playback.pause());
-    page.export.dialog_options = None;
-    page.documents.report_open = open;
-}
-
-#[split_point("tools")]
-pub(crate) fn add_open_run(page: &mut Page) {
-    let content = Content::Run(Rc::new(SavedRun::of(&page.store.read())));
-    let section = Section::new(content, short_link(&page.store.read(), Audience::Onlooker));
-    add_section(page, section);
-}
-
-/// Puts a picture of the open run or file into the report, and opens the dialog.
-#[split_point("tools")]
-pub(crate) fn add_picture(page: &mut Page, picture: Rc<SavedPicture>) {
-    let link = if picture.has_scenario() {
-        short_link(&page.store.read(), Audience::Onlooker)
-    } else {
-        None
-    };
-    add_section(page, Section::new(Content::Picture { picture }, link));
-}
-
-/// Puts an experiment into the report and opens the dialog. The fragment has no `#`.
-pub(crate) fn add_experiment(page: &mut Page, results: Results, link_fragment: Option<String>) {
-    let content = Content::Experiment(Rc::new(results));
-    add_section(page, Section::new(content, link_fragment));
-}
-
-pub(crate) fn load_report(page: &mut Page, item: &Item) {
-    let editor = ReportEditor::new(page.platform.clone(), page.work.clone(), Some(item));
-    page.documents.report = Some(Rc::new(editor.into()));
-}
-
-fn add_section(page: &mut Page, section: Section) {
-    let editor = page.documents.report.get_or_insert_with(|| {
-        let newest = page.work.newest(Kind::Report);
-        Rc::new(ReportEditor::new(page.platform.clone(), page.work.clone(), newest.as_ref()).into())
-    });
-    editor.borrow_mut().include(section);
-    // As a message, it waits for the interpreter if another section needs that.
-    page.update(Message::Command(Command::Report { open: true }));
 }
 
 pub(crate) fn open_linked_exercise(page: &mut Page) {

@@ -2,14 +2,17 @@
 
 use super::{ExportOptions, ExportRange, ExportedRun, figure_choices};
 use crate::session::Session;
-use lightcone_base::format::capitalised;
+use lightcone_base::format::{capitalised, join_sentences};
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::{Phrase, PhraseLog};
+use lightcone_engine::story::Story;
 use lightcone_figures::figure::{Moment, ViewFigure};
 use lightcone_figures::slides::{Slide, lay_out_slides};
 use lightcone_figures::{ViewId, ViewName, ViewSource};
+use serde::{Deserialize, Serialize};
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// Reports store these names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ViewMoment {
     Now,
     Start,
@@ -52,21 +55,36 @@ pub fn exportable_views(s: &Session, open: &[ViewId]) -> Vec<ViewName> {
     })
 }
 
+impl ViewChoice {
+    fn figure(&self, options: &ExportOptions) -> ViewFigure {
+        let mut figure = ViewFigure::default();
+        figure.view.clone_from(&self.name.view);
+        figure.preset = options.size;
+        figure.has_title = !options.omitted.title;
+        figure.moment = match self.moment {
+            ViewMoment::Now | ViewMoment::End => Moment::Cursor,
+            ViewMoment::Start => Moment::Start,
+            ViewMoment::EveryStep => Moment::EveryStep,
+        };
+        figure
+    }
+
+    /// What its title and its settings would say, for a document to write under it.
+    pub(super) fn caption(&self, s: &Session, options: &ExportOptions) -> String {
+        let [title, settings] = at_end(s, |source| {
+            self.figure(options).heading(source, &Story::of(source.run))
+        });
+        join_sentences(&[&title, &settings])
+    }
+}
+
 /// The figure, and those of its texts that the user can change.
 pub fn lay_out_view(
     s: &Session,
     options: &ExportOptions,
     choice: &ViewChoice,
 ) -> Result<(Scene, Vec<Phrase>), String> {
-    let mut figure = ViewFigure::default();
-    figure.view.clone_from(&choice.name.view);
-    figure.preset = options.size;
-    figure.has_title = !options.omitted.title;
-    figure.moment = match choice.moment {
-        ViewMoment::Now | ViewMoment::End => Moment::Cursor,
-        ViewMoment::Start => Moment::Start,
-        ViewMoment::EveryStep => Moment::EveryStep,
-    };
+    let figure = choice.figure(options);
     let lay_out = |source: ViewSource<'_>| {
         let log = PhraseLog::default();
         let mut logged = source;

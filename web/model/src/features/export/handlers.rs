@@ -9,9 +9,10 @@ pub(crate) use figures::save_chart;
 pub use print::printable_figure_html;
 
 use super::{
-    Destination, EmbedKind, ExportCommand, ExportOptions, ExportRange, QuickExport, is_summarised,
-    records_text, select_records, short_link,
+    Destination, EmbedKind, ExportCommand, ExportOptions, ExportRange, QuickExport, Recipe,
+    ViewChoice, is_summarised, records_text, select_records, short_link,
 };
+use crate::features::documents::report;
 use crate::features::embed::embed_html;
 use crate::features::imported::{ImportedFile, ImportedKind};
 use crate::features::script;
@@ -22,6 +23,7 @@ use crate::page::{NO_WORKERS_MESSAGE, Page, Progress, SAVE_FILE_BUTTON, WorkerRo
 use crate::persistence::share_link::WRITTEN_CHARS_MAX;
 use crate::session::Session;
 use lightcone_analysis::time_series;
+use lightcone_base::format::file_stem_of;
 use lightcone_scenario::Audience;
 use lightcone_split::split_point;
 
@@ -110,7 +112,10 @@ pub(crate) fn handle(page: &mut Page, command: ExportCommand) {
             export_run(page, &options, Destination::ClipboardImage)
         }
         ExportCommand::CopyText(options) => export_run(page, &options, Destination::ClipboardText),
-        ExportCommand::AddToReport(options) => export_run(page, &options, Destination::Report),
+        ExportCommand::AddToReport(options) => add_to_report(page, &options, None),
+        ExportCommand::View(options, choice, Destination::Report) => {
+            add_to_report(page, &options, Some(&choice))
+        }
         ExportCommand::CopySentences(options, format) => {
             figures::copy_sentences(page, &options, format)
         }
@@ -210,6 +215,14 @@ fn export_run(page: &mut Page, options: &ExportOptions, destination: Destination
     }
 }
 
+fn add_to_report(page: &mut Page, options: &ExportOptions, view: Option<&ViewChoice>) {
+    if !script::refuse_if_faulty(page) {
+        page.export.last_options = Some(*options);
+        let recipe = Recipe::new(&page.store.read(), options, view);
+        report::add_figure_of_run(page, recipe);
+    }
+}
+
 fn save_records(page: &mut Page, options: &ExportOptions) {
     let format = options.format;
     let name = format!("{}.{}", file_stem(&page.store.read()), format.extension());
@@ -293,10 +306,6 @@ fn copy_embed_code(page: &mut Page, snippet: EmbedKind) {
     page.copy_run("embed code", &text);
 }
 
-/// The scenario's id. All labs call their introduction the same, so that gets the lab's id.
-fn file_stem(s: &Session) -> &'static str {
-    s.document
-        .builtin()
-        .filter(|builtin| !builtin.is_introduction())
-        .map_or(s.lab().spec().id, |builtin| builtin.id)
+fn file_stem(s: &Session) -> String {
+    file_stem_of(&s.title())
 }

@@ -279,6 +279,7 @@ impl Command {
             | Command::Explore(_)
             | Command::ExportDialog(_)
             | Command::QuickExport(QuickExport::Scenario) => TOOL.needing_whole_run(),
+            Command::UpdateFigure(_) => TOOL.needing_whole_run().keeping_start_screen(),
             Command::Report { open: true } => TOOL
                 .with_interpreter(InterpreterNeed::ForReport)
                 .keeping_start_screen(),

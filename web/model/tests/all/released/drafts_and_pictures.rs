@@ -67,10 +67,7 @@ fn a_script_with_an_error_and_a_report_with_a_picture_open_whole() {
         );
 
         tab.run(WorkCommand::Open(report.version).into());
-        assert_eq!(
-            editor(&tab).draft.sections[0].input.caption,
-            expected["caption"]
-        );
+        assert_eq!(crate::reports::texts(&tab)[1], expected["caption"]);
         let pages = editor(&tab).document().unwrap().pages();
         assert!(
             format!("{pages:?}").contains("milk"),

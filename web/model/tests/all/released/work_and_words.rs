@@ -4,6 +4,7 @@ use super::{assert_same_run, expected, finish_loading, open, open_same_run, play
 use crate::helpers::{action_count, assert_contains, saved};
 use crate::reports::{editor, pages};
 use crate::tab::Tab;
+use lightcone_exercises::report::Appendix;
 use lightcone_exercises::sheet::SheetSpec;
 use lightcone_model::features::guide::GuideCommand;
 use lightcone_model::features::start::WorkCommand;
@@ -87,22 +88,18 @@ fn a_report_has_all_its_parts_and_no_picture_of_the_system() {
         let text = pages(&tab).concat();
         for part in [
             "Zoë King",
-            "1. Zoë’s election",
+            "Zoë’s election",
             "Pemimpin",
             "Two terms",
             "Happened-before questions",
-            "2. Clocks",
+            "Clocks",
         ] {
             assert_contains(&text, part);
         }
         let draft = &editor(&tab).draft;
-        assert!(draft.omits_links && draft.sections[1].visible_only);
-        assert!(
-            draft
-                .sections
-                .iter()
-                .all(|section| section.system.is_none())
-        );
+        assert_eq!(draft.appendix, Appendix::None);
+        let choices = draft.figures().map(|(_, figure)| figure.visible_only);
+        assert_eq!(Vec::from_iter(choices), [false, true]);
     }
 }
 

@@ -59,7 +59,10 @@ impl RunRow<'_> {
         if !self.sides.is_empty() {
             remarks.extend(self.drawing.explain_sides(self.view.footer));
         }
-        remarks.extend(self.drawing.remarks_on_marks(self.painter.scene.clockless));
+        remarks.extend(
+            self.drawing
+                .remarks_on_marks(self.painter.scene.counts.clockless),
+        );
 
         self.painter.scene.footer.note = self.drawing.note(remarks, self.view.footer);
     }

@@ -424,10 +424,10 @@ impl RunRow<'_> {
             }
         }
         let scene = &mut self.painter.scene;
-        scene.named = placement.count(chart, |subject| {
+        scene.counts.named = placement.count(chart, |subject| {
             matches!(subject, Subject::Message | Subject::State(_))
         });
-        scene.clockless = placement.missing_clocks(chart);
+        scene.counts.clockless = placement.missing_clocks(chart);
     }
 }
 

@@ -182,7 +182,7 @@ impl Fitter<'_> {
             fits: figure.fits_page(),
             defects: defects.total(),
             misleads: defects.misleading() > 0,
-            missing_clocks: figure.scene.clockless,
+            missing_clocks: figure.scene.counts.clockless,
             arrows: figure.scene.arrows.len(),
             curves: figure.scene.curved_arrows().count(),
             view,

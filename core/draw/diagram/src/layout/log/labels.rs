@@ -210,7 +210,8 @@ impl LogRow<'_> {
             painter.clear_behind(rect);
             painter.write_clock(rect, clock, alpha);
         } else {
-            painter.scene.clockless += u32::from(self.log.clock(self.execution, n).is_some());
+            painter.scene.counts.clockless +=
+                u32::from(self.log.clock(self.execution, n).is_some());
         }
         let first = usize::from(label.clock.is_some());
         let count = label.lines.len();

@@ -62,13 +62,13 @@ pub(super) fn draw(layout: &VerticalLayout, heights: &Heights, lettering: StepLe
         chart, placement, ..
     } = heights;
     let scene = &mut artist.painter.scene;
-    scene.named = placement.count(chart, |subject| {
+    scene.counts.named = placement.count(chart, |subject| {
         matches!(
             subject,
             Subject::Message | Subject::State(_) | Subject::Note
         )
     });
-    scene.clockless = placement.missing_clocks(chart);
+    scene.counts.clockless = placement.missing_clocks(chart);
     artist.describe(lettering == StepLettering::Drawn);
 
     let mut scene = artist.painter.finish();
@@ -590,7 +590,7 @@ impl<'a> Artist<'a> {
         if let Some(eventual) = drawing.violations().pop_if(|last| last.id.is_none()) {
             remarks.extend([eventual.verdict(), eventual.explanation]);
         }
-        remarks.extend(drawing.remarks_on_marks(self.painter.scene.clockless));
+        remarks.extend(drawing.remarks_on_marks(self.painter.scene.counts.clockless));
         self.painter.scene.footer.note = drawing.note(remarks, is_figure);
     }
 }

@@ -1,13 +1,15 @@
 //! A picture in a report. It is stored as its shapes, so it stays exactly as it was added.
 
 use lightcone_diagram::scene::theme::ColourRole;
-use lightcone_diagram::scene::{Scene, SceneItem, Shape};
+use lightcone_diagram::scene::{PageBreaks, Scene, SceneItem, Shape};
 use lightcone_scenario::Shared;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SavedPicture {
-    pub(super) heading: String,
+    /// The caption that it comes with.
+    pub(crate) heading: String,
+    /// Only a released version has stored several.
     pages: Vec<SavedPage>,
     /// The scenario that a file of this picture would contain.
     pub(super) scenario: Option<Shared>,
@@ -19,27 +21,24 @@ struct SavedPage {
     millimetres: Option<f32>,
     /// Each with its colour and opacity.
     shapes: Vec<(Shape, ColourRole, f32)>,
+    #[serde(default)]
+    breaks: PageBreaks,
 }
 
 impl SavedPicture {
-    pub(crate) fn new(heading: &str, pages: &[Scene], scenario: Option<Shared>) -> SavedPicture {
-        let save = |page: &Scene| {
-            let items = page.with_clip_applied().items.into_iter();
-            SavedPage {
-                size: (page.width, page.height),
-                millimetres: page.millimetres,
-                shapes: Vec::from_iter(items.map(|item| (item.shape, item.ink, item.alpha))),
-            }
+    pub(crate) fn new(caption: String, scene: &Scene, scenario: Option<Shared>) -> SavedPicture {
+        let items = scene.with_clip_applied().items.into_iter();
+        let page = SavedPage {
+            size: (scene.width, scene.height),
+            millimetres: scene.millimetres,
+            shapes: Vec::from_iter(items.map(|item| (item.shape, item.ink, item.alpha))),
+            breaks: scene.breaks.clone(),
         };
         SavedPicture {
-            heading: heading.into(),
-            pages: Vec::from_iter(pages.iter().map(save)),
+            heading: caption,
+            pages: vec![page],
             scenario,
         }
-    }
-
-    pub(crate) fn has_scenario(&self) -> bool {
-        self.scenario.is_some()
     }
 
     pub(super) fn scenes(&self) -> Vec<Scene> {
@@ -52,6 +51,7 @@ impl SavedPicture {
             height: page.size.1,
             millimetres: page.millimetres,
             items: Vec::from_iter(page.shapes.iter().cloned().map(item)),
+            breaks: page.breaks.clone(),
             ..Scene::default()
         }))
     }

@@ -13,10 +13,11 @@ use crate::page::command::Command;
 use crate::page::platform::{DeckFile, FigureFile};
 use crate::page::{Message, Page};
 use crate::session::Session;
+use lightcone_base::format::{file_stem_of, join_sentences};
 use lightcone_diagram::scene::Scene;
 use lightcone_diagram::scene::theme::Theme;
 use lightcone_diagram::write::svg::write_plain;
-use lightcone_diagram::{FigurePreset, OmittedTexts};
+use lightcone_diagram::{FigurePreset, FigureRequest, OmittedTexts};
 use lightcone_export::ExportFormat;
 use lightcone_export::picture::sentences::{self, IncludedPicture};
 use lightcone_export::picture::source::attach_to_svg;
@@ -30,10 +31,6 @@ use lightcone_script::experiment::Results;
 pub(super) fn export_diagram(page: &Page, options: &ExportOptions, destination: Destination) {
     let s = page.store.read();
     let link = caption_link(&s, &page.platform.base_url());
-    // In a report, the title is the heading of the picture's section.
-    let mut options = *options;
-    options.omitted.title |= destination == Destination::Report;
-    let options = &options;
     let picture = lay_out_picture(&s, options, page.canvases.diagram_size(), link.as_deref());
     let figure = Figure {
         scene: picture.figure.scene.clone(),
@@ -41,7 +38,7 @@ pub(super) fn export_diagram(page: &Page, options: &ExportOptions, destination: 
         title: &s.title(),
         stem: diagram_file_stem(&s, options),
         // The diagram's SVG has its scenario already.
-        source: if options.format != ExportFormat::Svg || destination == Destination::Report {
+        source: if options.format != ExportFormat::Svg {
             Shared::for_figure(&s.document.scenario())
         } else {
             None
@@ -52,7 +49,7 @@ pub(super) fn export_diagram(page: &Page, options: &ExportOptions, destination: 
 }
 
 fn diagram_file_stem(s: &Session, options: &ExportOptions) -> String {
-    let mut stem = file_stem(s).to_string();
+    let mut stem = file_stem(s);
     if let Some(size) = options.size_name() {
         stem += &format!("-{size}");
     }
@@ -132,6 +129,8 @@ pub(super) fn export_comparison(
     view: Option<&ViewName>,
     destination: Destination,
 ) {
+    page.export.last_options = Some(*options);
+    let options = &destination.adapt(*options);
     let s = page.store.read();
     let comparison = match ComparisonFigure::new(&s, options, view) {
         Ok(comparison) => comparison,
@@ -152,13 +151,14 @@ pub(super) fn export_comparison(
         write_svg: &|scene| write_plain(scene, options.theme, &title),
     };
     deliver(page, figure, options, destination);
-    page.export.last_options = Some(*options);
 }
 
 pub(super) fn export_file(page: &mut Page, options: &ExportOptions, destination: Destination) {
     let Some(file) = page.export.file_kind.map(|kind| page.file_of_kind(kind)) else {
         return;
     };
+    page.export.last_options = Some(*options);
+    let options = &destination.adapt(*options);
     let format = if destination == Destination::ClipboardImage {
         ExportFormat::Png
     } else {
@@ -183,7 +183,6 @@ pub(super) fn export_file(page: &mut Page, options: &ExportOptions, destination:
         &limited,
         destination,
     );
-    page.export.last_options = Some(*options);
 }
 
 pub(crate) fn save_chart(page: &Page, results: &Results, format: ExportFormat, source: Shared) {
@@ -196,7 +195,7 @@ pub(crate) fn save_chart(page: &Page, results: &Results, format: ExportFormat, s
         scene: lay_out_figure(results, options.size, None),
         paginate: None,
         title: &results.title,
-        stem: results.measures[0].key.clone(),
+        stem: file_stem_of(&results.title),
         source: Some(source),
         write_svg: &|scene| write_plain(scene, options.theme, &results.title),
     };
@@ -205,7 +204,7 @@ pub(crate) fn save_chart(page: &Page, results: &Results, format: ExportFormat, s
 
 struct Figure<'a> {
     scene: Scene,
-    /// Divides the scene among the pages of a PDF. Without it, there is one page.
+    /// Divides the scene among the pages of a PDF. Without it, a page ends where it is full.
     paginate: Option<&'a dyn Fn() -> Vec<Scene>>,
     title: &'a str,
     /// The file's name without its extension.
@@ -238,8 +237,7 @@ fn deliver(page: &Page, figure: Figure<'_>, options: &ExportOptions, destination
         }
         (Destination::ClipboardText, _) => copy_source(page, &scene, format, &text()),
         (Destination::Report, _) => {
-            let pages = paginate.map_or_else(|| vec![scene], |paginate| paginate());
-            let picture = SavedPicture::new(title, &pages, file.source);
+            let picture = SavedPicture::new(join_sentences(&[title]), &scene, file.source);
             page.platform
                 .send(Message::Command(Command::AddPictureToReport(
                     picture.into(),
@@ -249,7 +247,10 @@ fn deliver(page: &Page, figure: Figure<'_>, options: &ExportOptions, destination
             save_png(page, &scene, theme, options.png_scale(&scene), file)
         }
         (Destination::File, ExportFormat::Pdf) => {
-            let pages = paginate.map_or_else(|| vec![scene], |paginate| paginate());
+            let pages = paginate.map_or_else(
+                || scene.pages(FigureRequest::PAGE_HEIGHT_MM),
+                |paginate| paginate(),
+            );
             save_pdf(page, pages, theme, title.into(), file)
         }
         (Destination::File, _) => save_source(page, &scene, format, &text(), &file.name),
