@@ -35,7 +35,7 @@ const CHIP_LATE: f32 = 0.85;
 /// they may then take along it. At 0.4 they still touch the lane.
 const CHIP_LIFTS: [(f32, f32, u8); 4] = [
     (0.0, 0.0, 24),
-    (0.4, 16.0, 12),
+    (0.4, 20.0, 12),
     (0.7, 22.0, 9),
     (1.0, 40.0, 6),
 ];
