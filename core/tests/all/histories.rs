@@ -6,7 +6,7 @@ mod labs;
 mod malformed;
 
 use crate::common::read_shared_data;
-use lightcone_consistency::{IncrementalCheck, format_report};
+use lightcone_consistency::{IncrementalCheck, format_report, format_summary};
 use lightcone_core::consistency::{
     Consistency, Model, SearchLimits, Verdict, check_history, parse_history,
 };
@@ -80,6 +80,36 @@ fn the_report_gives_the_longest_prefix_and_the_unplaceable_operation() {
         "{report_text}"
     );
     assert!(report_text.contains("would have seen: 2"), "{report_text}");
+}
+
+#[test]
+fn a_summary_says_what_the_stuck_operation_would_have_found() {
+    let summary = |text: &str, model, consistency| {
+        let history = parse_history(text, model).expect("a history");
+        let result = check_history(&history, model, consistency, SearchLimits::default());
+        format_summary(&history, &result.expect("a check"))
+    };
+    let opposite_orders = "P1: W(x)a\nP2: W(x)b\nP3: R(x)b R(x)a\nP4: R(x)a R(x)b";
+    assert_eq!(
+        summary(opposite_orders, Model::Kv, Consistency::Sequential),
+        "No order explains every reply: after the longest valid prefix, “read x → a” by P3 would \
+         have seen b."
+    );
+
+    let acquire = |process| {
+        ["invoke", "ok"]
+            .map(|kind| format!("{{:process {process}, :type :{kind}, :f :acquire}}\n"))
+            .concat()
+    };
+    let text = summary(
+        &(acquire(0) + &acquire(1)),
+        Model::Lock,
+        Consistency::Linearizable,
+    );
+    assert!(
+        text.contains("it should have seen the lock held by 0, since"),
+        "{text}"
+    );
 }
 
 #[test]

@@ -549,6 +549,8 @@ impl OrderSearch {
                 states: vec![state],
             });
         } else if reached == best
+            // In program order, another prefix of this length is stuck at other operations.
+            && self.is_real_time
             && let Some(DeadEnd { states, .. }) = &mut self.best_dead_end
             && states.len() < REPORTED_STATES_MAX
             && !states.contains(&state)

@@ -434,3 +434,22 @@ fn a_prefix_is_linearizable_and_one_operation_more_is_not() {
         );
     }
 }
+
+#[test]
+fn a_read_is_never_blamed_for_a_value_that_it_could_have_seen() {
+    let mut blamed_count = 0;
+    for seed in 0..scaled_cases(3_000) {
+        let text = random_history(&mut TestRng::new(seed ^ 0xb1a), Model::Kv, true);
+        let history = parse_history(&text, Model::Kv).expect("a history");
+        for consistency in [Consistency::Linearizable, Consistency::Sequential] {
+            let result = check_history(&history, Model::Kv, consistency, SearchLimits::default());
+            let result = result.expect("a check");
+            let stuck = result.breaks.first().map(|&n| &history.operations[n].call);
+            if let Some(Call::Read(value)) = stuck {
+                assert!(!result.instead.contains(&value.to_string()), "{text}");
+                blamed_count += 1;
+            }
+        }
+    }
+    assert!(blamed_count > 0);
+}

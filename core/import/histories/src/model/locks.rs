@@ -163,6 +163,7 @@ impl LockTable {
         unmatched.is_empty()
     }
 
+    /// What an operation finds, as the object of "it should have seen".
     pub(super) fn describe(&self, operation: &Operation) -> String {
         match operation.call {
             Call::Increment(_) | Call::Counter(_) | Call::Lost => self
@@ -176,15 +177,20 @@ impl LockTable {
                     .filter_map(|(key, lock)| describe_holders(key.as_deref(), lock))
                     .collect();
                 if held.is_empty() {
-                    "no lock is held".into()
+                    "no lock held".into()
                 } else {
                     held.join("; ")
                 }
             }
             _ => {
                 let lock = self.locks.get(&operation.key).cloned().unwrap_or_default();
-                let held = describe_holders(None, &lock).unwrap_or_else(|| "free".into());
-                format!("{held}, highest token {}", lock.highest_token)
+                let held = describe_holders(None, &lock).unwrap_or_else(|| "a free lock".into());
+                match operation.call {
+                    Call::Acquire(_, Some(token)) if token <= lock.highest_token => {
+                        format!("{held} (highest token so far: {})", lock.highest_token)
+                    }
+                    _ => held,
+                }
             }
         }
     }
@@ -203,6 +209,6 @@ fn describe_holders(name: Option<&str>, lock: &Lock) -> Option<String> {
         }
         holders.push(text);
     }
-    let name = name.map(|name| format!("{name} ")).unwrap_or_default();
-    (!holders.is_empty()).then(|| format!("{name}held by {}", holders.join(" and ")))
+    let name = name.map_or_else(|| "the lock".into(), |name| format!("lock {name}"));
+    (!holders.is_empty()).then(|| format!("{name} held by {}", holders.join(" and ")))
 }
