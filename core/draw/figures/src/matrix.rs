@@ -9,6 +9,7 @@ use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Shape};
 use lightcone_trace::frame::{CellStyle, MatrixCell, MatrixRow, PinStyle};
 use lightcone_trace::hints::Hue;
+use lightcone_trace::replicated_log::GAP_SIGN;
 
 const HEADER_PX: f32 = 17.0;
 const ROW_PX: std::ops::RangeInclusive<f32> = 20.0..=38.0;
@@ -81,7 +82,8 @@ fn status_of(row: &MatrixRow, crashed: &[&str]) -> (String, Hue) {
 
 impl Matrix {
     pub(crate) fn new(columns: &[String], rows: &[MatrixRow], crashed: &[&str]) -> Matrix {
-        let is_log = columns.iter().all(|column| column.parse::<u64>().is_ok());
+        let is_index = |column: &String| column == GAP_SIGN || column.parse::<u64>().is_ok();
+        let is_log = columns.iter().all(is_index);
 
         // A log ends at its last used column. Any matrix grows if its cells need more columns.
         let used = rows

@@ -6,6 +6,7 @@
 
 use crate::NodeId;
 use crate::hints::Hue;
+use crate::replicated_log::CompactLog;
 
 /// A card shows no more rows, so that it can be read from the back of a room.
 pub const ROWS_MAX: u8 = 3;
@@ -145,6 +146,8 @@ pub struct CardRow {
     pub items: Vec<CardItem>,
     /// The length of the whole list or log, of which `items` may be only a part.
     pub count: usize,
+    /// All entries of a replicated log, so that its table can show where the copies part.
+    pub whole_log: Option<CompactLog<CardItem>>,
 }
 
 impl CardRow {
@@ -154,6 +157,7 @@ impl CardRow {
             kind,
             items,
             count,
+            whole_log: None,
         }
     }
 

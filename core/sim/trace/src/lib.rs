@@ -23,6 +23,7 @@ pub mod explanation;
 pub mod frame;
 pub mod hints;
 mod record;
+pub mod replicated_log;
 
 pub use action::{
     Action, ActionTime, MessageChange, MessageSelector, PlannedAction, RequestAction, Workload,

@@ -21,7 +21,7 @@ use lightcone_figures::system::{
 use lightcone_figures::{ViewId, ViewSource};
 use lightcone_test_support::scaled_cases;
 use lightcone_trace::cards::{Card, RowKind};
-use lightcone_trace::frame::Status;
+use lightcone_trace::frame::{Panel, Status};
 use lightcone_trace::hints::Hue;
 use serde_json::{Value, json};
 
@@ -548,11 +548,12 @@ fn a_message_that_is_dropped_or_goes_to_a_crashed_process_ends_in_a_cross() {
     assert_eq!(cross_count(&[send("P1", "P2"), drop]), 1);
 }
 
-#[test]
-fn long_logs_stand_beside_the_cards_with_one_range_of_indices() {
+/// The rows of the table beside the cards, from the indices on, for servers with these logs. Each
+/// entry must stand below an index.
+fn log_table(logs: &[Vec<u32>; 3]) -> [String; 4] {
     let scenario = json!({
         "format": "lightcone/1", "lab": "raft-lock", "until_ms": 1,
-        "setup": {"servers": 3, "logs": {"S1": vec![1; 12], "S2": vec![1; 5], "S3": [1]}},
+        "setup": {"servers": 3, "logs": {"S1": logs[0], "S2": logs[1], "S3": logs[2]}},
     });
     let (run, index) = run_with_index(&scenario.to_string());
     let picture = paint(&run, &index, PROJECTOR);
@@ -563,20 +564,110 @@ fn long_logs_stand_beside_the_cards_with_one_range_of_indices() {
         .fold(0.0, f32::max);
     let mut table = texts(&picture.labels.items);
     table.retain(|(_, rect)| rect.x > cards_end);
-    let row = |y: f32| Vec::from_iter(table.iter().filter(|(_, rect)| (rect.y - y).abs() < 4.0));
-    let row_with = |word: &str| row(table.iter().find(|(text, _)| *text == word).unwrap().1.y);
+    let row = |y: f32| {
+        Vec::from_iter(
+            table
+                .iter()
+                .filter(|(_, rect)| (centre(*rect).1 - y).abs() < 8.0),
+        )
+    };
+    let y_of = |word: &str| centre(table.iter().find(|(text, _)| *text == word).unwrap().1).1;
 
-    let indices = row_with("12");
-    let numbers = Vec::from_iter(indices.iter().map(|(text, _)| text.parse::<u32>().unwrap()));
-    assert_eq!(numbers, Vec::from_iter(4..=12));
-    for (server, count) in [("S1", 9), ("S2", 2), ("S3", 0)] {
-        let entries = row_with(server).split_off(1);
-        assert_eq!(entries.len(), count, "{server}");
-        for ((_, entry), (_, index)) in entries.iter().zip(&indices) {
-            assert!(
-                (centre(*entry).0 - centre(*index).0).abs() < 1.0,
-                "{server}"
-            );
-        }
+    let indices = row(y_of("Logs").midpoint(y_of("S1")));
+    let servers = ["S1", "S2", "S3"].map(|server| row(y_of(server)).split_off(1));
+    for ((_, entry), (_, index)) in servers.iter().flat_map(|row| row.iter().zip(&indices)) {
+        assert!((centre(*entry).0 - centre(*index).0).abs() < 1.0);
     }
+    let [first, second, third] = servers;
+    [indices, first, second, third]
+        .map(|row| Vec::from_iter(row.iter().map(|(text, _)| text.to_string())).join(" "))
+}
+
+/// A log with these numbers of entries from the terms 1, 2 and so on.
+fn log_of(counts: &[usize]) -> Vec<u32> {
+    Vec::from_iter(
+        (1..)
+            .zip(counts)
+            .flat_map(|(term, &count)| vec![term; count]),
+    )
+}
+
+#[test]
+fn long_logs_stand_beside_the_cards_and_show_where_they_part() {
+    let cases: [([&[usize]; 3], [&str; 4]); 6] = [
+        // Equal logs show their latest entries.
+        (
+            [&[12], &[12], &[11]],
+            [
+                "4 5 6 7 8 9 10 11 12",
+                "1 1 1 1 1 1 1 1 1",
+                "1 1 1 1 1 1 1 1 1",
+                "1 1 1 1 1 1 1 1",
+            ],
+        ),
+        // Followers lag.
+        (
+            [&[12], &[5], &[1]],
+            ["1 2 … 5 6 … 10 11 12", "1 1 … 1 1 … 1 1 1", "1 1 … 1", "1"],
+        ),
+        // A new leader has left a stale one behind.
+        (
+            [&[3], &[1, 11], &[1, 11]],
+            [
+                "1 2 3 4 … 9 10 11 12",
+                "1 1 1",
+                "1 2 2 2 … 2 2 2 2",
+                "1 2 2 2 … 2 2 2 2",
+            ],
+        ),
+        // The stale leader has the longest log.
+        (
+            [&[15], &[1, 1], &[1, 1]],
+            ["1 2 3 … 11 12 13 14 15", "1 1 1 … 1 1 1 1 1", "1 2", "1 2"],
+        ),
+        // The conflict is far from the end of every log.
+        (
+            [&[40], &[5, 35], &[5, 35]],
+            [
+                "5 6 … 35 36 37 38 39 40",
+                "1 1 … 1 1 1 1 1 1",
+                "1 2 … 2 2 2 2 2 2",
+                "1 2 … 2 2 2 2 2 2",
+            ],
+        ),
+        // Its place stays in view after the repair.
+        (
+            [&[1, 11], &[1, 11], &[1, 11]],
+            [
+                "1 2 … 7 8 9 10 11 12",
+                "1 2 … 2 2 2 2 2 2",
+                "1 2 … 2 2 2 2 2 2",
+                "1 2 … 2 2 2 2 2 2",
+            ],
+        ),
+    ];
+    for (logs, expected) in cases {
+        assert_eq!(log_table(&logs.map(log_of)), expected);
+    }
+}
+
+#[test]
+fn the_view_of_the_logs_shows_where_they_part_too() {
+    let scenario = json!({
+        "format": "lightcone/1", "lab": "raft-lock", "until_ms": 1,
+        "setup": {"servers": 3, "logs": {"S1": log_of(&[3]), "S2": log_of(&[1, 29]), "S3": log_of(&[1, 29])}},
+    });
+    let (run, _) = run_with_index(&scenario.to_string());
+    let views = run.views();
+    let Some(Panel::Matrix { columns, rows, .. }) =
+        views.iter().find(|view| view.title() == "Logs")
+    else {
+        panic!("the lab has a matrix of its logs");
+    };
+    assert_eq!(
+        columns.join(" "),
+        "1 2 3 4 … 20 21 22 23 24 25 26 27 28 29 30"
+    );
+    let entries = |row: usize| String::from_iter(rows[row].cells.iter().map(|cell| &*cell.text));
+    assert_eq!([entries(0), entries(1)], ["111", "1222…22222222222"]);
 }

@@ -8,12 +8,13 @@ use super::{NOTE, System, TEXT};
 use crate::drawing::Drawing;
 use lightcone_diagram::scene::Rect;
 use lightcone_diagram::scene::theme::ColourRole;
-use lightcone_trace::cards::{CardRow, ItemStyle};
+use lightcone_trace::cards::{CardItem, CardRow, ItemStyle};
 use lightcone_trace::frame::Status;
+use lightcone_trace::replicated_log::{CompactLog, GAP_SIGN, choose_columns, column_heading};
 use std::ops::Range;
 use std::slice;
 
-/// A card has at least this many of its log's latest entries.
+/// More would leave the cards too little room. Longer logs are abridged.
 const COLUMN_COUNT: usize = 9;
 const COLUMN_WIDTH: f32 = 1.65;
 const NAME_WIDTH: f32 = 2.4;
@@ -32,24 +33,28 @@ pub(super) fn height_min(server_count: usize) -> f32 {
 /// A server with its log.
 struct Replica<'a> {
     process: &'a Process,
-    log: &'a CardRow,
+    row: &'a CardRow,
+    log: CompactLog<CardItem>,
 }
 
-impl Replica<'_> {
-    /// The position among the row's items of the entry at an index. A snapshot has replaced those
-    /// before the first.
-    fn position_of(&self, index: usize) -> Option<usize> {
-        let position = index.checked_sub(self.log.count - self.log.items.len() + 1)?;
-        (position < self.log.items.len()).then_some(position)
+impl<'a> Replica<'a> {
+    fn new(process: &'a Process) -> Option<Replica<'a>> {
+        let row = process.card.rows.last()?;
+        let latest = || CompactLog::new(row.count, row.items.iter().cloned());
+        let log = row.whole_log.clone().unwrap_or_else(latest);
+        Some(Replica { process, row, log })
     }
 
-    /// `None` if the server knows of no commit among the row's items.
+    fn is_changed(&self, index: usize) -> bool {
+        let row = self.process.card.rows.len() - 1;
+        let position = index.checked_sub(self.row.count - self.row.items.len() + 1);
+        position.is_some_and(|position| self.process.changed_items.contains(&(row, position)))
+    }
+
+    /// `None` if the server knows of no commit after its snapshot.
     fn commit_index(&self) -> Option<usize> {
-        let items = &self.log.items;
-        let last = items
-            .iter()
-            .rposition(|item| item.style == ItemStyle::Filled)?;
-        Some(self.log.count - items.len() + last + 1)
+        self.log
+            .last_index_where(|item| item.style == ItemStyle::Filled)
     }
 }
 
@@ -57,19 +62,17 @@ impl Replica<'_> {
 pub(super) fn draw_logs(drawing: &mut Drawing, system: &System, layout: &Layout) -> Vec<Entry> {
     let seated = system.processes.iter().zip(&layout.seats);
     let servers = seated.filter(|(_, seat)| **seat == Seat::Ring);
-    let replicas = Vec::from_iter(servers.filter_map(|(process, _)| {
-        let log = process.card.rows.last()?;
-        Some(Replica { process, log })
-    }));
-    let longest = replicas.iter().map(|replica| replica.log.count).max();
-    let first = longest.unwrap_or(0).saturating_sub(COLUMN_COUNT) + 1;
+    let replicas = Vec::from_iter(servers.filter_map(|(process, _)| Replica::new(process)));
+    // An entry is the same whether or not a server knows it to be committed.
+    let texts = |replica: &Replica<'_>| replica.log.map(|item| item.text.clone());
+    let logs = Vec::from_iter(replicas.iter().map(texts));
     let row_count = (replicas.len() + EXTRA_ROW_COUNT) as f32;
     let row_height = (layout.area.1 / row_count).min(ROW_HEIGHT_MAX);
     let table = Table {
         left: layout.area.0 + MARGIN,
         top: (layout.area.1 - row_count * row_height) / 2.0,
         row_height,
-        indices: first..first + COLUMN_COUNT,
+        columns: choose_columns(&logs, COLUMN_COUNT),
     };
 
     drawing.text(
@@ -77,24 +80,24 @@ pub(super) fn draw_logs(drawing: &mut Drawing, system: &System, layout: &Layout)
         &system.captions.logs,
         TEXT.bold(),
     );
-    for index in table.indices.clone() {
-        let at = (table.x_before(index) + COLUMN_WIDTH / 2.0, table.y_of(1));
-        let (text, font) = fit_text(&[index.to_string()], NOTE.centred(), COLUMN_WIDTH);
+    for (column, indices) in table.columns.iter().enumerate() {
+        let at = (table.x_before(column) + COLUMN_WIDTH / 2.0, table.y_of(1));
+        let (text, font) = fit_text(&[column_heading(indices)], NOTE.centred(), COLUMN_WIDTH);
         drawing.text(at, &text, font);
     }
     let mut entries = Vec::new();
     let mut has_commit_line = false;
     for (row, replica) in (2..).zip(&replicas) {
         entries.extend(table.draw_entries(drawing, replica, table.y_of(row)));
-        let commit = replica.commit_index().filter(|index| *index + 1 >= first);
-        if let Some(index) = commit {
-            draw_commit_line(drawing, table.x_before(index + 1), table.y_of(row));
+        let commit = replica.commit_index();
+        if let Some(x) = commit.and_then(|index| table.x_after_index(index)) {
+            draw_commit_line(drawing, x, table.y_of(row));
             has_commit_line = true;
         }
     }
     if has_commit_line {
         let y = table.y_of(2 + replicas.len());
-        let x = table.x_before(first);
+        let x = table.x_before(0);
         draw_commit_line(drawing, x, y);
         drawing.text((x + 0.5, y), &system.captions.commit_point, NOTE);
     }
@@ -115,8 +118,8 @@ struct Table {
     left: f32,
     top: f32,
     row_height: f32,
-    /// The same for every server.
-    indices: Range<usize>,
+    /// The indices of each column, which are the same for every server.
+    columns: Vec<Range<usize>>,
 }
 
 impl Table {
@@ -124,8 +127,15 @@ impl Table {
         self.top + (row as f32 + 0.5) * self.row_height
     }
 
-    fn x_before(&self, index: usize) -> f32 {
-        self.left + NAME_WIDTH + (index - self.indices.start) as f32 * COLUMN_WIDTH
+    fn x_before(&self, column: usize) -> f32 {
+        self.left + NAME_WIDTH + column as f32 * COLUMN_WIDTH
+    }
+
+    /// `None` if no column begins or ends there.
+    fn x_after_index(&self, index: usize) -> Option<f32> {
+        let starts = self.columns.iter().map(|indices| indices.start);
+        let mut borders = starts.chain(self.columns.last().map(|indices| indices.end));
+        Some(self.x_before(borders.position(|border| border == index + 1)?))
     }
 
     fn draw_entries(&self, drawing: &mut Drawing, replica: &Replica<'_>, y: f32) -> Vec<Entry> {
@@ -139,12 +149,13 @@ impl Table {
         drawing.text((self.left, y), &name, font);
 
         let mut entries = Vec::new();
-        for index in self.indices.clone() {
-            let middle = (self.x_before(index) + COLUMN_WIDTH / 2.0, y);
-            let Some(position) = replica.position_of(index) else {
-                if index <= replica.log.count {
-                    drawing.text(middle, "…", NOTE.centred());
-                } else {
+        for (column, indices) in self.columns.iter().enumerate() {
+            let middle = (self.x_before(column) + COLUMN_WIDTH / 2.0, y);
+            let is_gap = indices.len() > 1;
+            let Some(item) = replica.log.get(indices.start).filter(|_| !is_gap) else {
+                if indices.start <= replica.log.last_index() {
+                    drawing.text(middle, GAP_SIGN, NOTE.centred());
+                } else if !is_gap {
                     drawing.outline(
                         Rect::around(middle, 1.2, 1.26),
                         0.25,
@@ -154,9 +165,7 @@ impl Table {
                 }
                 continue;
             };
-            let item = &replica.log.items[position];
-            let row = process.card.rows.len() - 1;
-            let is_changed = process.changed_items.contains(&(row, position));
+            let is_changed = replica.is_changed(indices.start);
             let chip = draw_item(item, is_changed);
             let size = (0.85 * COLUMN_WIDTH / chip.width).min(1.0);
             let left = middle.0 - size * chip.width / 2.0;

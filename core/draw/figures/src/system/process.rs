@@ -10,6 +10,7 @@ use lightcone_engine::Run;
 use lightcone_trace::cards::{Arrangement, Card, CardItem, CardRow, Cards, ItemStyle, ROWS_MAX};
 use lightcone_trace::frame::{Badge, BadgeStatus, Frame, ProcessFrame, Status, TimerFrame};
 use lightcone_trace::hints::Hue;
+use lightcone_trace::replicated_log::CompactLog;
 use lightcone_trace::{NodeId, RecordKind};
 
 /// The width of a card that is made from a band and fields.
@@ -138,7 +139,8 @@ impl Process {
         texts.extend(self.timer.as_mut().map(|timer| &mut timer.name));
         for row in &mut self.card.rows {
             texts.push(&mut row.label);
-            for item in &mut row.items {
+            let whole_log = row.whole_log.iter_mut().flat_map(CompactLog::entries_mut);
+            for item in row.items.iter_mut().chain(whole_log) {
                 texts.push(&mut item.text);
                 texts.extend(&mut item.short_text);
             }

@@ -1,6 +1,6 @@
 //! Cards: each server's role, term, vote and log, and the locks that each client holds and wants.
 
-use super::panels::logs::term_hue;
+use super::panels::logs::{compact_log, term_hue};
 use crate::protocol::client::Client;
 use crate::protocol::log::config::servers_in;
 use crate::protocol::{
@@ -146,15 +146,13 @@ fn received_votes(ctx: &Ctx, server: &Server, hue: Hue) -> Vec<CardItem> {
 
 /// The entries in a snapshot are only counted.
 fn log_row(log: &Log, commit: Index) -> CardRow {
-    let entries = (1..=log.last_index()).rev().map_while(|index| {
-        let term = log.entry(index)?.term;
-        Some(log_entry(
-            &term.to_string(),
-            term_hue(term),
-            index <= commit,
-        ))
-    });
-    CardRow::log("log", log.last_index() as usize, entries)
+    let whole = compact_log(log, |index, term| (term, index <= commit))
+        .map(|&(term, is_committed)| log_entry(&term.to_string(), term_hue(term), is_committed));
+    let indices = (1..=whole.last_index()).rev();
+    let entries = indices.map_while(|index| whole.get(index).cloned());
+    let mut row = CardRow::log("log", whole.last_index(), entries);
+    row.whole_log = Some(whole);
+    row
 }
 
 fn lock(name: &str, mode: Mode) -> Lock {

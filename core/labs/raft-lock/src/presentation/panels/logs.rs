@@ -8,8 +8,10 @@ use lightcone_trace::NodeId;
 use lightcone_trace::explanation::Topic;
 use lightcone_trace::frame::{CellStyle, MatrixCell, MatrixRow, Panel, Pin, PinStyle};
 use lightcone_trace::hints::Hue;
+use lightcone_trace::replicated_log::{CompactLog, GAP_SIGN, choose_columns, column_heading};
+use std::ops::Range;
 
-/// Only this many of the latest entries are shown.
+/// Longer logs are abridged.
 const COLUMNS_MAX: Index = 16;
 /// A minimum width keeps the layout stable while the first entries arrive.
 const COLUMNS_MIN: Index = 8;
@@ -17,31 +19,32 @@ const COLUMNS_MIN: Index = 8;
 const TONES: Term = 7;
 const PURPLE_TONE: u8 = 3;
 
-/// The range of visible log indices.
-#[derive(Clone, Copy)]
-struct IndexRange {
-    first: Index,
-    last: Index,
+/// The visible log indices. A column with several is a gap.
+struct Columns(Vec<Range<usize>>);
+
+impl Columns {
+    fn for_logs(logs: &[&Log]) -> Columns {
+        let longest = logs.iter().map(|log| log.last_index()).max().unwrap_or(0);
+        let count = longest.clamp(COLUMNS_MIN, COLUMNS_MAX);
+        let terms = Vec::from_iter(logs.iter().map(|log| compact_log(log, |_, term| term)));
+        Columns(choose_columns(&terms, count as usize))
+    }
+
+    /// The number of columns that lie to the left of an index.
+    fn column_before(&self, index: Index) -> u16 {
+        self.0
+            .partition_point(|column| column.end <= index as usize) as u16
+    }
 }
 
-impl IndexRange {
-    fn from_logs(logs: &[&Log]) -> IndexRange {
-        let last = logs
-            .iter()
-            .map(|log| log.last_index())
-            .max()
-            .unwrap_or(0)
-            .max(COLUMNS_MIN);
-        IndexRange {
-            first: last.saturating_sub(COLUMNS_MAX - 1).max(1),
-            last,
-        }
-    }
-
-    /// The column boundary to the left of an index, clamped to the visible range.
-    fn column_before(self, index: Index) -> u16 {
-        (index.clamp(self.first, self.last + 1) - self.first) as u16
-    }
+/// What `describe` makes of the index and the term of each entry after the snapshot.
+pub(crate) fn compact_log<T: PartialEq>(
+    log: &Log,
+    describe: impl Fn(Index, Term) -> T,
+) -> CompactLog<T> {
+    let indices = log.base() + 1..=log.last_index();
+    let entries = indices.filter_map(|index| Some(describe(index, log.entry(index)?.term)));
+    CompactLog::new(log.last_index() as usize, entries)
 }
 
 /// The colour of a term's entries in all views.
@@ -59,20 +62,18 @@ pub(super) fn view(ctx: &Ctx, servers: &[ProcessView<'_, RaftLock>]) -> Panel {
         .iter()
         .map(|process| as_server(process).map_or(&process.durable.log, |s| &s.log))
         .collect();
-    let range = IndexRange::from_logs(&logs);
+    let columns = Columns::for_logs(&logs);
     let leader = servers
         .iter()
         .filter_map(as_server)
         .filter(|s| s.leader_state.is_some())
         .max_by_key(|s| s.term);
-    let row = |(i, process): (usize, _)| server_row(ctx, i, process, logs[i], leader, range);
+    let row = |(i, process): (usize, _)| server_row(ctx, i, process, logs[i], leader, &columns);
     Panel::Matrix {
         title: "Logs".into(),
         says: "Each box is an entry and shows its term. A solid box is known to be committed."
             .into(),
-        columns: (range.first..=range.last)
-            .map(|index| index.to_string())
-            .collect(),
+        columns: columns.0.iter().map(column_heading).collect(),
         rows: servers.iter().enumerate().map(row).collect(),
     }
 }
@@ -101,7 +102,7 @@ fn server_row(
     process: &ProcessView<'_, RaftLock>,
     log: &Log,
     leader: Option<&Server>,
-    range: IndexRange,
+    columns: &Columns,
 ) -> MatrixRow {
     let me = i as NodeId;
     let server = as_server(process);
@@ -114,8 +115,8 @@ fn server_row(
         says,
         tone,
         why: has_campaigned.then(|| Topic::Elected.about(me, 0)),
-        cells: row_cells(ctx, server, log, leader, range),
-        pins: row_pins(i, server, own_leader, range),
+        cells: row_cells(ctx, server, log, leader, columns),
+        pins: row_pins(i, server, own_leader, columns),
     }
 }
 
@@ -124,24 +125,39 @@ fn row_cells(
     server: Option<&Server>,
     log: &Log,
     leader: Option<&Server>,
-    range: IndexRange,
+    columns: &Columns,
 ) -> Vec<MatrixCell> {
     let mut cells = Vec::new();
-    let base = log.base().min(range.last);
-    if base >= range.first {
+    let span = columns.column_before(log.base() + 1);
+    if span > 0 {
         cells.push(MatrixCell {
             text: format!("to {}", log.base()),
-            span: (base + 1 - range.first) as u16,
+            span,
             look: CellStyle::Hatched,
             word: format!("in the snapshot up to {}", log.base()),
             ..MatrixCell::default()
         });
     }
-    cells.extend(
-        (range.first.max(base + 1)..=range.last)
-            .map(|index| entry_cell(ctx, server, log, leader, index)),
-    );
+    let after_snapshot = columns.0[span.into()..].iter();
+    cells.extend(after_snapshot.map(|column| match column.len() {
+        1 => entry_cell(ctx, server, log, leader, column.start as Index),
+        _ => gap_cell(log, column),
+    }));
     cells
+}
+
+fn gap_cell(log: &Log, gap: &Range<usize>) -> MatrixCell {
+    let last = (gap.end - 1).min(log.last_index() as usize);
+    let mut cell = MatrixCell {
+        span: 1,
+        ..MatrixCell::default()
+    };
+    if last >= gap.start {
+        cell.text = GAP_SIGN.into();
+        cell.look = CellStyle::Open;
+        cell.word = format!("further entries, up to {last}");
+    }
+    cell
 }
 
 fn entry_cell(
@@ -194,13 +210,13 @@ fn row_pins(
     i: usize,
     server: Option<&Server>,
     leader: Option<&Server>,
-    range: IndexRange,
+    columns: &Columns,
 ) -> Vec<Pin> {
     let mut pins = Vec::new();
     if let Some(server) = server {
         let description = format!("commitIndex {}", server.commit);
         pins.push(Pin {
-            before: range.column_before(server.commit + 1),
+            before: columns.column_before(server.commit + 1),
             says: description,
             look: PinStyle::Line,
         });
@@ -213,12 +229,12 @@ fn row_pins(
         let matched = leader_state.match_index[i];
         let description = format!("matchIndex {matched}");
         pins.push(Pin {
-            before: range.column_before(matched + 1),
+            before: columns.column_before(matched + 1),
             says: description,
             look: PinStyle::Filled,
         });
         pins.push(Pin {
-            before: range.column_before(next),
+            before: columns.column_before(next),
             says: format!("nextIndex {next}"),
             look: PinStyle::Open,
         });
