@@ -245,18 +245,23 @@ pub fn step_stops(whole: ViewSource<'_>, story: &Story) -> Vec<Stop> {
     stops
 }
 
+/// How things stand after the last step.
+pub fn closing_sentence(whole: ViewSource<'_>, story: &Story) -> String {
+    let sentence = format!("At the end: {}", story.outcome);
+    whole.words().sentences(&sentence)
+}
+
 fn with_end(whole: ViewSource<'_>, mut stops: Vec<Stop>, story: &Story) -> Vec<Stop> {
-    let outcome = &story.outcome;
     // An automatic last step is extended to the end of the run. An author's sentence may no longer
     // be true by then, so the end gets its own page.
     let closing = if let Some(last) = stops.pop_if(|last| last.is_automatic) {
         Stop {
-            remark: whole.words().sentences(outcome),
+            remark: whole.words().sentences(&story.outcome),
             ..last
         }
     } else {
         Stop {
-            says: whole.words().sentences(&format!("At the end: {outcome}")),
+            says: closing_sentence(whole, story),
             ..Stop::default()
         }
     };

@@ -93,6 +93,12 @@ pub trait Narrator<P: Protocol>: DynClone {
         None
     }
 
+    /// A sentence about a record that is too minor for the steps. Only a presentation's running
+    /// commentary says it, and only if that instant has no other news.
+    fn aside(&self, _cx: &CheckContext<'_, P>, _record: RecordId) -> Option<String> {
+        None
+    }
+
     /// A message as a noun phrase without sender and receiver, such as "the vote". `None` uses its
     /// label.
     fn name_message(&self, _cx: &CheckContext<'_, P>, _message: MessageId) -> Option<String> {
@@ -136,6 +142,7 @@ pub enum NarratorQuery<'a> {
     MessageName(MessageId),
     Outcome,
     Arrival(RecordId),
+    Aside(RecordId),
     RequestPurpose(&'a RequestAction),
     EventName(RecordId),
     Violation(&'a str),
@@ -160,6 +167,7 @@ impl NarratorQuery<'_> {
             NarratorQuery::Arrival(receive) => {
                 return Some(Wording::of("", narrator.arrival_clauses(cx, log, receive)?));
             }
+            NarratorQuery::Aside(record) => narrator.aside(cx, record)?,
             NarratorQuery::MessageName(message) => narrator.name_message(cx, message)?,
             NarratorQuery::RequestPurpose(request) => narrator.request_purpose(cx, request)?,
             NarratorQuery::EventName(event) => narrator.name_event(cx, event)?,

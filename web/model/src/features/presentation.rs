@@ -225,7 +225,11 @@ fn go_to_guide_slide(page: &mut Page, slide: SlideTarget) -> Result<(), String> 
             return_to_step(page, 0)
         }
         SlideTarget::Last => guide::enter_step(page, last),
-        SlideTarget::Next | SlideTarget::Previous => Ok(()),
+        SlideTarget::Next => {
+            page.notices.info("This is the guide's last step.".into());
+            Ok(())
+        }
+        SlideTarget::Previous => Ok(()),
     }
 }
 

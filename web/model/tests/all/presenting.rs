@@ -151,8 +151,11 @@ fn a_talk_tells_each_step_and_then_the_outcome() {
             tab.press(" ");
             assert_eq!(caption(&tab), *sentence, "{link}");
         }
+        let closing = SpeakerCue::current(&tab.page).next.expect(link);
         tab.press(" ");
-        assert!(caption(&tab).starts_with("At the end: "), "{link}");
+        assert_eq!(caption(&tab), closing, "{link}");
+        assert!(closing.starts_with("At the end: "), "{link}");
+        assert_eq!(SpeakerCue::current(&tab.page).next, None, "{link}");
         for sentence in sentences.iter().rev() {
             tab.press("ArrowLeft");
             assert_eq!(caption(&tab), *sentence, "{link}");
@@ -332,6 +335,87 @@ fn a_detour_stops_while_the_winning_vote_can_be_dropped() {
     tab.act(&json!({"message": {"id": vote, "drop": true}}));
     go_on_until(&mut tab, "cannot win term 2");
     assert!(!caption(&tab).contains("split"), "{}", caption(&tab));
+}
+
+/// Presses Space for as long as the speaker's view announces a caption, and returns those.
+fn announced_captions(tab: &mut Tab) -> Vec<String> {
+    let mut captions = Vec::new();
+    while let Some(next) = SpeakerCue::current(&tab.page).next {
+        if next == "The run continues." {
+            break;
+        }
+        assert_ne!(caption(tab), next, "after {captions:#?}");
+        tab.press(" ");
+        assert_eq!(caption(tab), next, "after {captions:#?}");
+        captions.push(next);
+        assert!(captions.len() < 40, "{captions:#?}");
+    }
+    captions
+}
+
+#[test]
+fn each_space_on_a_detour_shows_the_new_caption_that_the_speaker_was_promised() {
+    let mut tab = at_end_of_talk("raft-lock&scenario=intro-election");
+    tab.press("4");
+    assert_contains(&caption(&tab), "S1");
+    assert!(
+        !caption(&tab).starts_with("At the end"),
+        "{}",
+        caption(&tab)
+    );
+    let captions = announced_captions(&mut tab);
+    let (closing, told) = captions.split_last().unwrap();
+    assert_eq!(
+        told,
+        [
+            "S2 starts an election for term 2.",
+            "S4 starts an election for term 2.",
+            "In transit: the vote from S3 to S2.",
+            "S2 wins term 2 with 3 of 5 votes.",
+            "S4 returns to the follower state on hearing from the leader S2.",
+            "S2 commits entry 2, the first of its term.",
+        ]
+    );
+    assert!(closing.starts_with("At the end: "), "{closing}");
+    assert_contains(closing, "S2 leads in term 2");
+
+    assert_eq!(tab.notice(), "");
+    tab.press(" ");
+    assert_eq!(
+        tab.notice(),
+        "The run has ended. Press K to keep it running. Press R to return to the talk."
+    );
+    tab.perform("heal");
+    assert_contains(&announced_captions(&mut tab)[0], "S1 steps down");
+    tab.press("k");
+    assert!(tab.session().player.playback.is_live());
+}
+
+#[test]
+fn the_speaker_is_told_the_next_caption_of_a_detour_in_each_lab() {
+    for spec in LABS.iter().map(|lab| lab.spec()) {
+        let introduction = spec.introduction().unwrap();
+        let mut tab = at_end_of_talk(&format!("{}&scenario={}", spec.id, introduction.id));
+        tab.press("a");
+        assert!(!announced_captions(&mut tab).is_empty(), "{}", spec.id);
+        assert!(tab.session().is_at_end(), "{}", spec.id);
+    }
+}
+
+#[test]
+fn the_speaker_is_told_what_space_does_in_a_live_run() {
+    let mut tab = at_end_of_talk("raft-lock&scenario=intro-clients");
+    let next = |tab: &Tab| SpeakerCue::current(&tab.page).next.unwrap();
+    tab.run(LiveCommand::KeepRunning.into());
+    tab.wait_until(|tab| tab.session().player.is_growing(&tab.session().document));
+    assert_eq!(next(&tab), "The run pauses.");
+    tab.press(" ");
+    assert_eq!(next(&tab), "The run continues.");
+
+    tab.perform("crash S1");
+    assert_contains(&announced_captions(&mut tab).concat(), "wins term 2");
+    tab.press(" ");
+    assert!(tab.session().player.playback.is_live());
 }
 
 #[test]

@@ -11,7 +11,9 @@ mod wording;
 
 use crate::protocol::locks::committed::CommittedLocks;
 use crate::protocol::log::config::servers_in;
-use crate::protocol::{Config, Ctx, Index, Message, Note, RaftLock, Request, Role, Term, setup};
+use crate::protocol::{
+    Command, Config, Ctx, Index, Message, Note, RaftLock, Request, Role, Term, setup,
+};
 use cluster::ActionEffect;
 use elections::{Campaign, Election, Rival, StepDown, Tally};
 use lightcone_protocol::CheckContext;
@@ -462,6 +464,25 @@ impl Narrator<RaftLock> for RaftNarrator {
         receive: RecordId,
     ) -> Option<Vec<Clause>> {
         Some(vec![self.writer(cx, log).describe_arrival(receive)?])
+    }
+
+    /// The commit of the empty entry with which a leader begins its term (§8).
+    fn aside(&self, cx: &Cx<'_>, record: RecordId) -> Option<String> {
+        let Some(Note::Applied(applied)) = note_at(cx, record) else {
+            return None;
+        };
+        let node = cx.history.trace.record(record).node;
+        let server = self.server(node);
+        let is_own = server.role == Role::Leader && server.term == applied.entry.term;
+        let is_first = matches!(*applied.entry.command, Command::Noop)
+            && !self.noops.contains_key(&(applied.index, server.term));
+        (is_own && is_first).then(|| {
+            let name = cx.ctx.name(node);
+            format!(
+                "{name} commits entry {}, the first of its term.",
+                applied.index
+            )
+        })
     }
 
     fn name_message(&self, cx: &Cx<'_>, message: MessageId) -> Option<String> {

@@ -467,7 +467,7 @@ impl StepWriter<'_> {
             .map_or_else(label, |wording| wording.text)
     }
 
-    fn name_message(&self, id: MessageId) -> String {
+    pub(super) fn name_message(&self, id: MessageId) -> String {
         if id == NONE {
             return "an acknowledgement".into();
         }

@@ -11,11 +11,11 @@ use crate::Run;
 use lightcone_base::clock::Relation;
 use lightcone_base::sort::{set_of, sort_by_key};
 use lightcone_protocol::episodes::{
-    Clause, Episode, EpisodeId, PlacedClause, Sentence, sentences, write_placed,
+    Clause, Episode, EpisodeId, NarratorQuery, PlacedClause, Sentence, sentences, write_placed,
 };
 use lightcone_spec::ClockLabels;
 use lightcone_trace::causality::relation;
-use lightcone_trace::{RecordId, RecordKind};
+use lightcone_trace::{MessageId, RecordId, RecordKind};
 use std::ops::Range;
 
 /// Where a long sentence can end early and stay true.
@@ -84,13 +84,24 @@ impl Commentator {
         }
         told
     }
+
+    /// The sentence for a moment at which a message that it has read about is on its way.
+    pub fn announce(&self, run: &Run, message: MessageId) -> String {
+        let send = run.trace().message(message).send;
+        let writer = self.builder.writer(run, send..send + 1, send);
+        format!("In transit: {}.", writer.name_message(message))
+    }
 }
 
 impl StepWriter<'_> {
     /// Leaves out the least important clauses until the others fit.
     fn comment_on(&self, instant: &Range<RecordId>) -> Option<Sentence> {
         let mut entries = self.clauses_within(instant);
-        let record = entries.last()?.clause.record;
+        let Some(record) = entries.last().map(|entry| entry.clause.record) else {
+            return instant.clone().find_map(|record| {
+                as_sentence(record, self.ask(NarratorQuery::Aside(record))?.text)
+            });
+        };
         let text = loop {
             let text = self.write_comment(&entries);
             if fits(&text) || entries.len() == 1 {
@@ -99,7 +110,7 @@ impl StepWriter<'_> {
             let least = (0..entries.len()).max_by_key(|&i| entries[i].topic)?;
             entries.remove(least);
         };
-        write_placed(&[PlacedClause::new(&Clause::sentence(record, text), false)]).pop()
+        as_sentence(record, text)
     }
 
     fn clauses_within(&self, instant: &Range<RecordId>) -> Vec<Entry> {
@@ -173,6 +184,10 @@ impl StepWriter<'_> {
         (relation(trace, previous, event) == Some(Relation::Concurrent))
             .then(|| format!(", concurrent with {name}"))
     }
+}
+
+fn as_sentence(record: RecordId, text: String) -> Option<Sentence> {
+    write_placed(&[PlacedClause::new(&Clause::sentence(record, text), false)]).pop()
 }
 
 fn fits(text: &str) -> bool {

@@ -1,9 +1,9 @@
 //! The speaker's notes and next step.
 
+use super::talk::next_caption;
 use crate::features::guide::{self, GuidePlayer};
 use crate::page::Page;
 use crate::page::platform::Region;
-use crate::session::Session;
 
 /// What the speaker sees, as plain text.
 pub struct SpeakerCue {
@@ -15,7 +15,7 @@ pub struct SpeakerCue {
 impl SpeakerCue {
     pub fn current(page: &Page) -> SpeakerCue {
         let cue = guide::with_player(page, |player, _| SpeakerCue::from_guide(player));
-        cue.unwrap_or_else(|| SpeakerCue::from_run(&page.store.read()))
+        cue.unwrap_or_else(|| SpeakerCue::from_run(page))
     }
 
     fn from_guide(player: &GuidePlayer) -> SpeakerCue {
@@ -35,7 +35,8 @@ impl SpeakerCue {
         }
     }
 
-    fn from_run(s: &Session) -> SpeakerCue {
+    fn from_run(page: &Page) -> SpeakerCue {
+        let s = page.store.read();
         let steps = s.view.story.steps();
         let current = s.view.story.current_step(s.run());
         let notes = current.map(|index| {
@@ -49,12 +50,29 @@ impl SpeakerCue {
                 event.step.notes.clone()
             }
         });
-        let next = steps.get(current.map_or(0, |index| index + 1));
+        let prepared = steps
+            .get(current.map_or(0, |index| index + 1))
+            .filter(|_| s.player.commentary_from_us(&s.document).is_none());
+        let next = match prepared {
+            _ if s.player.has_been_live() => Some(next_in_live_run(page)),
+            Some(step) => Some(step.event.step.says.clone()),
+            None => next_caption(page),
+        };
         SpeakerCue {
             notes: notes.unwrap_or_default(),
-            next: next.map(|step| step.event.step.says.clone()),
+            next,
         }
     }
+}
+
+/// Space pauses and resumes a live run, but first tells what an action in the pause leads to.
+fn next_in_live_run(page: &Page) -> String {
+    if page.store.read().player.playback.is_playing() {
+        return "The run pauses.".into();
+    }
+    let has_news = page.presentation.has_untold_action;
+    let caption = has_news.then(|| next_caption(page)).flatten();
+    caption.unwrap_or_else(|| "The run continues.".into())
 }
 
 pub(crate) fn open_speaker_view(page: &mut Page) {

@@ -1,10 +1,10 @@
 //! What the stage shows, and how large.
 
-use super::talk::stops;
+use super::talk::{announcement, has_ended, stops};
 use crate::features::export::describe_selection;
 use crate::page::Page;
 use crate::page::screen::ViewId;
-use crate::session::TrafficHalt;
+use crate::session::{Session, TrafficHalt};
 use lightcone_trace::frame::Panel;
 
 /// The stage is magnified from this area, which is that of 1280 × 720 pixels at 1.5 times. The
@@ -74,7 +74,10 @@ pub struct Caption {
 impl Caption {
     pub fn current(page: &Page) -> Caption {
         let s = page.store.read();
-        if let Some(text) = describe_selection(&s) {
+        let text = describe_selection(&s)
+            .or_else(|| announcement(page))
+            .or_else(|| ends_commentary(&s).then(|| stops(page).closing.clone()));
+        if let Some(text) = text {
             return Caption {
                 text,
                 ..Caption::default()
@@ -109,10 +112,7 @@ impl Caption {
             text: s.view.story.steps()[index].event.step.says.clone(),
             remark: String::new(),
         };
-        let has_ended =
-            s.player.playback.view_us() >= s.end_us() && !s.player.playback.is_playing();
-        if has_ended
-            && !s.player.has_been_live()
+        if has_ended(&s)
             && let Some(last) = stops(page).slides.last()
         {
             caption.remark.clone_from(&last.remark);
@@ -124,4 +124,13 @@ impl Caption {
         }
         caption
     }
+}
+
+/// Whether a detour rests at its end, where its last sentence is no longer news.
+fn ends_commentary(s: &Session) -> bool {
+    let comment = s.player.comment(&s.document);
+    let told_us = comment.map(|comment| s.run().trace().record(comment.record).at_us);
+    has_ended(s)
+        && s.player.commentary_from_us(&s.document).is_some()
+        && told_us < Some(s.player.playback.now_us())
 }

@@ -365,10 +365,17 @@ fn prepare_later_actions(s: &mut Session, actions: &[Action]) {
 impl Document {
     /// Extends the run until everything up to `from_us` has played out.
     pub(crate) fn extend_past_consequences(&mut self, from_us: u64) {
+        if let Some(end_us) = self.end_of_consequences_us(from_us) {
+            self.extend_to(end_us);
+        }
+    }
+
+    /// `None` if the run is too far from `from_us` to tell.
+    pub(crate) fn end_of_consequences_us(&self, from_us: u64) -> Option<u64> {
         let mut run = self.run().fork();
         let has_caught_up = run.seek_time(from_us, CATCH_UP_RECORDS_MAX);
         if !has_caught_up {
-            return;
+            return None;
         }
 
         // An action without consequences needs some time after it, to show that there are none.
@@ -381,6 +388,6 @@ impl Document {
             0
         };
         let earliest_us = from_us + running_timeouts_us(&self.frame).min().unwrap_or(pause_us);
-        self.extend_to(played_us.max(earliest_us));
+        Some(played_us.max(earliest_us))
     }
 }
