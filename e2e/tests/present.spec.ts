@@ -26,6 +26,24 @@ test('the speaker view shows notes, the next step and the time, and controls the
   await expect(speaker.getByRole('status')).toContainText('No presentation is running');
 });
 
+test('the arrow keys go through the talk after a fault by keyboard', async ({ page }) => {
+  await start(page, '?present#lab=raft-lock&scenario=intro-election');
+  for (const key of ['End', '4']) await page.keyboard.press(key);
+  await expect(button(page, 'Heal')).toBeVisible();
+  await page.keyboard.press('Space');
+  await expect(page.locator('.sentence')).toContainText('S2 starts an election');
+  await page.keyboard.press('Space');
+  await expect(page.locator('.sentence')).toContainText('S4 starts an election');
+  await button(page, 'Partition').focus();
+  await page.keyboard.press('Tab');
+  await expect(button(page, 'Heal')).toBeFocused();
+  await page.keyboard.press('Enter');
+  await expect(page.locator('.sentence')).toContainText('heals');
+  await expect(button(page, 'Partition')).toBeFocused();
+  await page.keyboard.press('ArrowLeft');
+  await expect(page.locator('.sentence')).toContainText('S2 starts an election');
+});
+
 /** The smallest type of some texts, in pixels on the screen. */
 const smallestType = (page: Page, selector: string) =>
   page.locator(selector).evaluateAll((texts) => Math.min(...texts.map((text) => Number.parseFloat(getComputedStyle(text).fontSize))));

@@ -14,8 +14,10 @@ const FOCUSABLE_SELECTOR: &str = "button:not(:disabled), summary, a[href], [tabi
                                   select:not(:disabled), input:not(:disabled)";
 /// Elements that may inherit the focus. Text fields would swallow the next shortcut.
 const NEIGHBOUR_SELECTOR: &str = "button:not(:disabled), summary, a[href]";
-/// Groups of buttons. Each is one tab stop, and the arrow keys move within it.
-const GROUP_SELECTOR: &str = "[role=toolbar], .segmented, .section.steps:not(.expanded) ol";
+/// Groups of buttons. Each is one tab stop, and the arrow keys move within it. The stage has none,
+/// because there those keys go through the talk, whichever button the speaker has used last.
+const GROUP_SELECTOR: &str =
+    ":is([role=toolbar], .segmented, .section.steps:not(.expanded) ol):not(.present *)";
 const MENU_SELECTOR: &str = "[role=menu], .menu:has(> :popover-open)";
 const MENU_ENTRY_SELECTOR: &str = "button:enabled:not([popovertarget]), a, input:enabled, summary";
 /// The search for a neighbour stops at these containers.
