@@ -222,6 +222,7 @@ fn load_scenario(session: &mut Session, scenario: JsValue) -> Result<(), JsValue
     session.replace(next, label);
     session.player.playback.pause();
     session.restart_talk();
+    session.forget_origin();
     Ok(())
 }
 

@@ -139,8 +139,13 @@ impl Page {
         self.warn_about_setup();
     }
 
-    /// Restarts the scenario without the user's actions.
+    /// Restarts the scenario without the user's actions. An embed keeps those of its author.
     pub(crate) fn reset_run(&mut self) {
+        if self.mode.is_embedded() {
+            self.notices.dismiss();
+            self.throttle.restart_clock();
+            return self.store.change(Session::return_to_origin);
+        }
         let text = self
             .store
             .read()

@@ -254,8 +254,14 @@ impl Page {
 
     /// Whether the page is one on which the user breaks things.
     fn offers_faults(&self) -> bool {
-        match self.mode {
+        match &self.mode {
             PageMode::Presentation => self.guide.player.is_none(),
+            // Without the playback bar, an embed is only a picture.
+            PageMode::Embed(parts)
+                if parts.contains(&"transport") && self.guide.player.is_none() =>
+            {
+                true
+            }
             PageMode::Embed(_) if self.store.read().player.has_been_live() => true,
             _ => self.shows_section(Section::Network),
         }

@@ -303,6 +303,8 @@ fn apply_live_setting(s: &mut Session, value: Option<&str>) -> Option<String> {
         "requests" => s.set_sending_requests(true),
         _ => return Some("The link's “live” was ignored: it must be 0, 1 or requests.".into()),
     }
+    // Going live is the link's wish, and no change of the user's.
+    s.forget_origin();
     None
 }
 

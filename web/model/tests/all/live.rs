@@ -524,8 +524,8 @@ fn is_struck(shape: &Shape, x: f32, ys: &Range<f32>) -> bool {
 }
 
 #[test]
-fn a_live_embed_has_buttons_at_its_lanes() {
-    let link = "?embed#lab=raft-lock&scenario=intro-clients";
+fn a_live_embed_has_buttons_at_its_lanes_even_without_the_playback_bar() {
+    let link = "?embed=diagram#lab=raft-lock&scenario=intro-clients";
     assert!(!Tab::open(link).page.offers_lane_actions());
     assert!(
         Tab::open(&format!("{link}&live=1"))

@@ -117,6 +117,15 @@ pub(crate) fn TitleBar(props: &Props) -> Html {
                     { "Fit" }
                 </button>
             }
+            if is_embedded && s.has_left_origin() && !s.player.has_guide() {
+                <button
+                    class="reset"
+                    title="Take back all your changes"
+                    onclick={send(on_command, Command::Reset)}
+                >
+                    { "Reset run" }
+                </button>
+            }
             if is_embedded {
                 { system_button(props.is_system_enlarged, on_command) }
                 <a

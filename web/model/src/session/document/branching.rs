@@ -149,7 +149,53 @@ impl Session {
             label
         };
         let step = self.capture_undo_step(label);
+        let origin = &mut self.document.undo_history.origin;
+        if step.is_by_guide {
+            *origin = None;
+        } else if origin.is_none() {
+            *origin = Some((step.clone(), self.player.has_been_live()));
+        }
         self.document.undo_history.push(step);
+    }
+
+    /// Whether the user has changed the run since it was opened, or has made it live.
+    pub fn has_left_origin(&self) -> bool {
+        let origin = self.document.undo_history.origin.as_ref();
+        origin.is_some_and(|(step, was_live)| {
+            *step.tree.current().scenario != *self.run().scenario()
+                || *was_live != self.player.has_been_live()
+        })
+    }
+
+    /// Takes the run as it is now for the one that was opened.
+    pub fn forget_origin(&mut self) {
+        self.document.undo_history.origin = None;
+    }
+
+    /// Takes back all of the user's changes.
+    pub(crate) fn return_to_origin(&mut self) {
+        if let Some((step, was_live)) = self.document.undo_history.origin.clone() {
+            self.return_to(step, was_live, "reset the run");
+            // A live run grows, which is no change of the user's.
+            if was_live {
+                self.forget_origin();
+            }
+        }
+    }
+
+    /// Restores an earlier state with its view. Undo leads back from there.
+    pub(in crate::session) fn return_to(&mut self, step: UndoStep, was_live: bool, label: &str) {
+        self.push_undo_step(label.into());
+        if !was_live {
+            self.player.forget_live_state();
+        }
+        // A live run has changed the axis and the level of detail.
+        let view_settings = step.view_settings.clone();
+        self.restore_undo_step(step);
+        let _ = self.viewer().apply_view_settings(&view_settings);
+        if was_live {
+            self.resume_live();
+        }
     }
 
     /// Typing into one text, without another change in between, is one undo step.

@@ -51,6 +51,9 @@ pub struct UndoHistory {
     typing: Option<Typing>,
     /// The number of steps that have ever been added.
     push_count: u32,
+    /// The state before the user's first change, however many steps have followed, and whether
+    /// the run was live then.
+    pub(in crate::session) origin: Option<(UndoStep, bool)>,
 }
 
 impl UndoHistory {

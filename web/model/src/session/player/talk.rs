@@ -137,19 +137,9 @@ impl Session {
 
     /// Undo leads back to the detour.
     pub(crate) fn return_to_talk(&mut self) {
-        let Some(bookmark) = self
-            .player
-            .detour(&self.document)
-            .map(|talk| talk.bookmark.clone())
-        else {
-            return;
-        };
-        self.push_undo_step("return to the talk".into());
-        self.player.forget_live_state();
-        // A live run has changed the axis and the level of detail.
-        let view_settings = bookmark.view_settings.clone();
-        self.restore_undo_step(bookmark);
-        let _ = self.viewer().apply_view_settings(&view_settings);
+        if let Some(talk) = self.player.detour(&self.document) {
+            self.return_to(talk.bookmark.clone(), false, "return to the talk");
+        }
     }
 }
 
