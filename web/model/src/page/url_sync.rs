@@ -617,20 +617,31 @@ fn open_linked_builtin(
         ));
     };
     let Some(builtin) = id.map_or(spec.scenarios.first(), |id| spec.scenario(id)) else {
-        let available = spec
-            .scenarios
-            .iter()
-            .map(|builtin| builtin.id)
-            .collect::<Vec<_>>()
-            .join(", ");
-        let id = share_link::truncate_for_error(id.unwrap_or_default());
+        let id = id.unwrap_or_default();
+        let ids = spec.scenarios.iter().map(|builtin| builtin.id);
+        let suggestion = similar_id(id, ids).map(|similar| format!(" Did you mean “{similar}”?"));
         let message = format!(
-            "The link cannot be opened: there is no scenario “{id}” in {lab}. Available \
-             scenarios: {available}."
+            "The link cannot be opened: there is no scenario “{}” in {lab}.{}",
+            share_link::truncate_for_error(id),
+            suggestion.unwrap_or_default()
         );
         return fall_back_to_lab(platform.labs(), Some(lab), &message);
     };
     let mut session = session_from_builtin(platform.labs(), builtin)?;
     let warning = session.apply_link_view(link);
     Ok((session, warning.map(LinkProblem::Warning)))
+}
+
+/// The id that most of `typed` agrees with. A slip leaves a word's start and end intact, so this
+/// needs no edit distance, whose code the first download does not have.
+fn similar_id<'a>(typed: &str, ids: impl Iterator<Item = &'a str>) -> Option<&'a str> {
+    let is_same = |(a, b): &(u8, u8)| a.eq_ignore_ascii_case(b);
+    let percent_shared = |id: &str| {
+        let start = typed.bytes().zip(id.bytes()).take_while(is_same).count();
+        let ends = typed.bytes().rev().zip(id.bytes().rev());
+        let shared = start + ends.take_while(is_same).count();
+        100 * shared.min(id.len()).min(typed.len()) / id.len().max(typed.len())
+    };
+    let best = ids.max_by_key(|id| percent_shared(id))?;
+    (percent_shared(best) >= 50).then_some(best)
 }

@@ -52,23 +52,29 @@ fn an_invalid_link_shows_a_short_error_and_plays_the_first_scenario() {
 }
 
 #[test]
-fn a_link_to_an_unknown_scenario_lists_the_others_and_opens_its_lab() {
+fn a_link_to_an_unknown_scenario_suggests_a_similar_one_and_opens_its_lab() {
     let tab = Tab::open("#lab=vector-clocks&scenario=nope");
-    let ids: Vec<&str> = tab
-        .session()
-        .lab()
-        .spec()
-        .scenarios
-        .iter()
-        .map(|builtin| builtin.id)
-        .collect();
-    let expected = format!(
-        "The link cannot be opened: there is no scenario “nope” in vector-clocks. \
-         Available scenarios: {}. Opened the Vector clocks lab instead.",
-        ids.join(", ")
+    assert_eq!(
+        tab.notice(),
+        "The link cannot be opened: there is no scenario “nope” in vector-clocks. Opened the \
+         Vector clocks lab instead."
     );
-    assert_eq!(tab.notice(), expected);
     assert_eq!(tab.session().title(), "The textbook example");
+
+    for slip in [
+        "intro-elction",
+        "intro_election",
+        "Intro-election",
+        "ntro-election",
+    ] {
+        assert_eq!(
+            Tab::open(&format!("?embed#lab=raft-lock&scenario={slip}")).notice(),
+            format!(
+                "The link cannot be opened: there is no scenario “{slip}” in raft-lock. Did you \
+                 mean “intro-election”? Opened the Raft lock manager lab instead."
+            )
+        );
+    }
 }
 
 #[test]
