@@ -69,3 +69,15 @@ test('an event of the rows is explained, an action adds a row, and the title can
   await page.keyboard.press('Tab');
   await expect(button(page, 'Scenario: Task <3>')).toBeVisible();
 });
+
+test('Edit steps brings its editor into view, and typing leaves it where it is', async ({ page }) => {
+  await page.setViewportSize({ width: 1366, height: 768 });
+  await start(page, '#lab=raft-lock&scenario=figure-8');
+  await button(page, 'Break one…').click();
+  await button(page, 'Edit steps').click();
+  await expect(page.getByLabel('Title', { exact: true })).toBeInViewport({ ratio: 1 });
+  const last = page.getByLabel(/^Text of step/).last();
+  await last.fill('The end.');
+  await frames(page);
+  await expect(last).toBeInViewport();
+});

@@ -65,6 +65,7 @@ pub enum Region {
     /// The section that a guide points to.
     PointedSection,
     SettingsSection,
+    StepsSection,
     RulesSection,
     Switches,
     GuideAnswer,

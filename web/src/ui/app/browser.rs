@@ -113,6 +113,7 @@ fn selector(region: Region) -> &'static str {
         Region::FirstSection => ".section:not([hidden])",
         Region::PointedSection => ".section.pointed",
         Region::SettingsSection => ".section.settings",
+        Region::StepsSection => ".section.steps",
         Region::RulesSection => ".section.rules",
         Region::Switches => ".breaks",
         Region::GuideAnswer => ".guide .ask [role=status]",

@@ -101,6 +101,7 @@ impl Page {
             self.reopen(PanelSlot::Section(section));
             let region = match section {
                 Section::Settings => Region::SettingsSection,
+                Section::Steps => Region::StepsSection,
                 Section::Rules => Region::RulesSection,
                 _ => return,
             };
@@ -114,7 +115,10 @@ impl Page {
     }
 
     pub(crate) fn show_step_editor(&mut self, has_new_step: bool) {
-        self.expand_section(Section::Steps);
+        // Each keystroke in the editor comes here, and must not scroll away from its field.
+        if !(self.screen.is_expanded(Section::Steps) && self.shows_section(Section::Steps)) {
+            self.expand_section(Section::Steps);
+        }
         self.screen.has_new_step = has_new_step;
     }
 
