@@ -104,8 +104,8 @@ for (const lab of LABS) {
       await button(page, i + 1 < read.steps.length ? 'Next' : 'Finish').click();
     }
     await expect(heading(page)).toHaveText('Your results');
-    const index = (await (await page.request.get('guides/index.json')).json()) as Record<string, number>;
-    expect(await stepsDone(page, lab)).toBe(index[lab]);
+    const index = (await (await page.request.get('guides/index.json')).json()) as Record<string, boolean[]>;
+    expect(await stepsDone(page, lab)).toBe(index[lab]?.length);
     await button(page, 'Close').click();
     await expect(guide(page)).toHaveCount(0);
   });
@@ -276,4 +276,9 @@ test('a guide fits a narrow screen', { tag: ['@full', '@phone'] }, async ({ page
     expect(box.x).toBeGreaterThanOrEqual(0);
     expect(box.x + box.width).toBeLessThanOrEqual(page.viewportSize()!.width);
   }
+});
+
+test('the link to the tour promises no number of steps', async ({ page }) => {
+  await start(page, '#guide=raft-lock');
+  await expect(button(page, 'Tour')).toHaveAccessibleDescription('Take a tour of all the labs');
 });

@@ -10,7 +10,7 @@ use crate::ui::screen::{
 use lightcone_diagram::scene::theme::Theme;
 use lightcone_labs::LABS;
 use lightcone_labs::program::examples;
-use lightcone_model::features::guide::{GuideResults, GuideSource, TOUR};
+use lightcone_model::features::guide::{GuideProgress, GuideResults, GuideSource, TOUR};
 use lightcone_model::features::program::ProgramCommand;
 use lightcone_model::features::start::card_link;
 use lightcone_model::page::command::Command;
@@ -41,13 +41,13 @@ pub(crate) fn StartScreen(
     }: &Props,
 ) -> Html {
     let listed = Vec::from_iter(items.iter().filter(|item| item.is_listed()));
-    let steps = use_state(BTreeMap::<String, usize>::new);
+    let steps = use_state(BTreeMap::<String, Vec<bool>>::new);
     use_effect_with(steps.setter(), |set| {
         let set = set.clone();
         platform::fetch_files(["guides/index.json"], move |files| {
-            let counts =
+            let index =
                 files.and_then(|[json]| serde_json::from_str(&String::from_utf8_lossy(&json)).ok());
-            set.set(counts.unwrap_or_default());
+            set.set(index.unwrap_or_default());
         });
     });
     html! {
@@ -91,7 +91,7 @@ pub(crate) fn StartScreen(
                     aria-label="Labs"
                 >
                     { for LABS.iter().map(|lab| {
-                    render_lab_card(lab.summary(), steps.get(lab.summary().id).copied(), items)
+                    render_lab_card(lab.summary(), steps.get(lab.summary().id), items)
                 }) }
                     { render_program_card(on_command) }
                     { render_gallery_card(on_command) }
@@ -106,8 +106,8 @@ pub(crate) fn lab_picture(id: &'static str) -> Html {
     html! { <lab-thumbnail class="thumbnail" lab={id} aria-hidden="true" /> }
 }
 
-/// `steps` is the length of the lab's guide, once it is known.
-fn render_lab_card(lab: LabSummary, steps: Option<usize>, items: &[Item]) -> Html {
+/// Once the lab's guide is known, `steps` says for each step whether it has a question or a task.
+fn render_lab_card(lab: LabSummary, steps: Option<&Vec<bool>>, items: &[Item]) -> Html {
     html! {
         <li class="card">
             <a href={card_link(lab)}>
@@ -124,20 +124,21 @@ fn render_lab_card(lab: LabSummary, steps: Option<usize>, items: &[Item]) -> Htm
     }
 }
 
-fn guide_link(lab: LabSummary, steps: usize, items: &[Item]) -> Html {
+fn guide_link(lab: LabSummary, asks: &[bool], items: &[Item]) -> Html {
     let id = GuideSource::Builtin(lab.id).work_id();
     let answers = items
         .iter()
         .find(|item| item.version.kind == Kind::Answers && item.version.id == id);
     let stored = answers.map(Item::body);
-    let (done, next) = GuideResults::parse_progress(&stored.unwrap_or_default());
-    let (text, progress) = match done {
-        0 => ("Guide".into(), format!("{steps} steps")),
-        done if done < steps => (
+    let steps = asks.len();
+    let (text, progress, next) = match GuideResults::progress(&stored.unwrap_or_default(), asks) {
+        GuideProgress::NotBegun => ("Guide".into(), format!("{steps} steps"), 0),
+        GuideProgress::ContinuesAt(next) => (
             format!("Guide {}/{steps}", next + 1),
             format!("continue at step {} of {steps}", next + 1),
+            next,
         ),
-        _ => ("Guide ✓".into(), "completed".into()),
+        GuideProgress::Completed => ("Guide ✓".into(), "completed".into(), 0),
     };
     html! {
         <a

@@ -14,7 +14,7 @@ pub(crate) use handlers::{
 };
 pub use player::{AnswerStatus, GuidePlayer, PlaybackTarget, SharedGuidePlayer, StepProgress};
 pub use programs::TaskProgram;
-pub use results::{GuideResults, StepOutcome};
+pub use results::{GuideProgress, GuideResults, StepOutcome};
 pub(crate) use source::absolute_path;
 pub use source::{GuideSource, require_same_origin};
 

@@ -89,7 +89,9 @@ fn the_index_of_guides_and_the_glossary_are_current() {
         let guide = check_guide(BUILT_IN, &text).expect(&id);
         // The site gets the file as it is, so it must have nothing to hide.
         assert!(guide.handout == text, "{id} differs from its handout");
-        index.int(&id, guide.steps.len() as u64);
+        let steps = guide.steps.iter();
+        let asks = steps.map(|step| step.question.is_some() || step.check.is_some());
+        index.list(&id, asks.map(|asks| asks.to_string()));
     }
     let glossary = build_glossary(BUILT_IN).unwrap_or_else(|error| panic!("{error}"));
     let files = [

@@ -1,19 +1,22 @@
 //! Built-in guides, custom guides and assignments.
 
 use crate::browser::{Browser, SITE};
+use crate::helpers::saved;
 use crate::tab::Tab;
 use lightcone_core::labs;
 use lightcone_diagram::scene::Shape;
 use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_figures::ViewId;
 use lightcone_model::features::guide::{
-    AnswerStatus, GuideCommand, GuidePlayer, StepOutcome, builtin_names,
+    AnswerStatus, GuideCommand, GuidePlayer, GuideProgress, GuideResults, StepOutcome,
+    builtin_names,
 };
 use lightcone_model::features::script::ScriptCommand;
 use lightcone_model::page::SECTIONS;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::platform::Platform;
 use lightcone_model::page::screen::{ScreenCommand, Section};
+use lightcone_model::persistence::work::Kind;
 use serde_json::json;
 use std::cell::Ref;
 
@@ -397,4 +400,26 @@ fn a_question_shows_the_message_that_it_is_about_and_hides_the_title() {
         );
         assert_eq!(s.shown_title(), s.lab().spec().title);
     }
+}
+
+#[test]
+fn a_guide_is_completed_only_once_its_questions_have_been_tried() {
+    let index = include_str!("../../../../static/generated/guides/index.json");
+    let index: serde_json::Value = serde_json::from_str(index).unwrap();
+    let asks: Vec<bool> = serde_json::from_value(index["raft-lock"].clone()).unwrap();
+    let mut tab = Tab::open("#guide=raft-lock");
+    let mut go_through = |shows_solutions: bool| {
+        for (step, &asks) in asks.iter().enumerate() {
+            go_to_step(&mut tab, step);
+            if asks && shows_solutions {
+                tab.run(GuideCommand::ShowSolution.into());
+            }
+        }
+        tab.run(GuideCommand::Finish.into());
+        tab.wait_ms(500.0);
+        GuideResults::progress(&saved(&tab.browser, Kind::Answers)[0].body(), &asks)
+    };
+    // The first step has no question.
+    assert_eq!(go_through(false), GuideProgress::ContinuesAt(1));
+    assert_eq!(go_through(true), GuideProgress::Completed);
 }

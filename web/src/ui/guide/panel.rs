@@ -86,7 +86,7 @@ pub(crate) fn GuidePanel(props: &Props) -> Html {
                         <button
                             class="link"
                             onclick={send(&on_guide_command, GuideCommand::Tour)}
-                            title="Take a twelve-step tour of all the labs"
+                            title="Take a tour of all the labs"
                         >
                             { "Tour" }
                         </button>

@@ -26,6 +26,16 @@ pub enum StepOutcome {
     Right = b'+',
 }
 
+/// What the start screen says about a guide.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum GuideProgress {
+    NotBegun,
+    /// The index of the first step that the user has not seen, or else has skipped.
+    ContinuesAt(usize),
+    /// The user has tried every question and task.
+    Completed,
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GuideResults {
     /// The outcome of each step.
@@ -218,6 +228,18 @@ impl GuideResults {
             unseen().filter(|unseen| !unseen).count(),
             unseen().position(|unseen| unseen).unwrap_or(0),
         )
+    }
+
+    /// From the stored form. `asks` says for each step whether it has a question or a task.
+    pub fn progress(stored: &str, asks: &[bool]) -> GuideProgress {
+        let (seen_count, first_unseen) = GuideResults::parse_progress(stored);
+        let is_skipped = |(code, asks): (u8, &bool)| *asks && code == StepOutcome::Read as u8;
+        match stored.bytes().zip(asks).position(is_skipped) {
+            _ if seen_count == 0 => GuideProgress::NotBegun,
+            _ if seen_count < asks.len() => GuideProgress::ContinuesAt(first_unseen),
+            Some(skipped) => GuideProgress::ContinuesAt(skipped),
+            None => GuideProgress::Completed,
+        }
     }
 }
 
