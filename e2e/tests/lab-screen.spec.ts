@@ -200,3 +200,21 @@ test('every expanded section passes axe', { tag: ['@full', '@phone'] }, async ({
   }
   await clean(page, 'the whole page');
 });
+
+test('menus lack the entries that cannot apply', { tag: '@phone' }, async ({ page }) => {
+  await start(page, '#lab=raft-lock');
+  const embedding = (await openMenu(page, 'Menu')).getByRole('button', { name: /^Copy as </ });
+  await expect(embedding).toHaveCount(isSmall(page) ? 0 : 2);
+  await page.keyboard.press('Escape');
+
+  // A single process has no links and no neighbouring lane.
+  await page.evaluate(() => window.lightcone.load({ format: 'lightcone/1', lab: 'vector-clocks', setup: { processes: 1 } }));
+  await showView(page, 'System');
+  await page.locator('#system .node .hit').first().click();
+  await expect(page.getByRole('menuitem', { name: 'Rename…' })).toBeVisible();
+  await expect(page.getByRole('menuitem', { name: /^(Link settings|Move lane|Fire a timer)/ })).toHaveCount(0);
+  await page.keyboard.press('Escape');
+  const faults = await expandSection(page, 'Delays and failures');
+  await expect(button(faults, 'Crash')).toBeVisible();
+  await expect(faults.getByRole('button', { name: /^(Partition|One link)/ })).toHaveCount(0);
+});

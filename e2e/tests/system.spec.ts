@@ -134,9 +134,8 @@ for (const way of WAYS) {
     // A process that is down has no timers to fire.
     await page.evaluate(() => window.lightcone.act({ crash: { node: 'node2' } }));
     await openMenu(page, node(page, 'node2'), way);
-    const none = menu(page).getByRole('menuitem', { name: 'Fire a timer' });
-    await expect(none).toBeDisabled();
-    await expect(none).toHaveText(/No timer is running/);
+    await expect(menu(page).getByRole('menuitem', { name: 'Restart', exact: true })).toBeEnabled();
+    await expect(entry).toHaveCount(0);
   });
 
   test(`a message is delayed, duplicated, delivered now and dropped from its menu: ${way}`, { tag }, async ({ page }) => {

@@ -291,7 +291,6 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
         Status::Paused => Some("It is paused."),
         Status::Crashed => Some("It is down."),
     };
-    let before = entries.len();
     for timer in s.lab().spec().timers.iter().map(|timer| timer.name) {
         // If several timers share a name, the first one fires.
         let Some(armed) = process.timers.iter().find(|t| t.name == timer) else {
@@ -307,11 +306,6 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
             Action::Timeout { node, timer },
             timer_disabled,
         ));
-    }
-    if entries.len() == before && !s.lab().spec().timers.is_empty() {
-        let command = Command::Menu(None);
-        entries
-            .push(MenuEntry::new("fire a timer", command).disabled(Some("No timer is running.")));
     }
     let text = if s.view.lane_settings.collapsed().contains(&node) {
         "expand this lane"
@@ -335,20 +329,21 @@ fn node_entries(s: &Session, node: u16, menu: MenuRequest) -> (String, Vec<MenuE
         ));
     }
     let lanes = s.lanes();
-    for (forward, text) in [
+    let directions = [
         (false, ["move lane up", "move lane left"]),
         (true, ["move lane down", "move lane right"]),
-    ] {
-        let (command, disabled) = move_lane_command(&lanes, node, forward);
-        entries.push(MenuEntry::new(text[usize::from(is_vertical)], command).disabled(disabled));
-    }
+    ];
     let count = s.frame().processes.len() as u16;
-    let link = MenuTarget::Link(node, (node + 1) % count.max(1));
-    let link_disabled = (count < 2).then_some("There is no other process.");
-    entries.push(
-        MenuEntry::new("link settings…", Command::open_menu(link, menu.position_px))
-            .disabled(link_disabled),
-    );
+    if count > 1 {
+        for (forward, text) in directions {
+            let (command, disabled) = move_lane_command(&lanes, node, forward);
+            let entry = MenuEntry::new(text[usize::from(is_vertical)], command);
+            entries.push(entry.disabled(disabled));
+        }
+        let link = MenuTarget::Link(node, (node + 1) % count);
+        let open_form = Command::open_menu(link, menu.position_px);
+        entries.push(MenuEntry::new("link settings…", open_form));
+    }
     entries.extend(rename_command(menu).map(|command| MenuEntry::new("rename…", command)));
     (name.into(), entries)
 }

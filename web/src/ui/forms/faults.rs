@@ -41,13 +41,13 @@ pub(crate) fn FaultButtons(ControlProps { model, on_command }: &ControlProps) ->
             <Dropdown text="Pause" label="Pause a process" name="Pause or resume a process">
                 { items(pause_options(&s), "No process is running.") }
             </Dropdown>
-            <Dropdown text="Partition">
-                { items(partition_options(&s), "There is only one process.") }
-                if s.run().names().len() > 1 {
+            if s.run().names().len() > 1 {
+                <Dropdown text="Partition">
+                    { items(partition_options(&s), "") }
                     <hr />
                     { menu_item("Other groups or one link…", "", custom, on_command) }
-                }
-            </Dropdown>
+                </Dropdown>
+            }
             if s.is_holding() && !s.lab().spec().timers.is_empty() {
                 <Dropdown text="Timeout">
                     { items(timeout_options(&s), "No timer is running.") }
@@ -88,14 +88,15 @@ pub(super) fn MoreFaults(ControlProps { model, on_command }: &ControlProps) -> H
     html! {
         <>
             <div class="fault-buttons" role="toolbar" aria-label="More faults">
-                <button
-                    onclick={link_settings}
-                    disabled={!has_links}
-                    aria-haspopup="dialog"
-                    title="Set the delay, loss and order of one link, or block it"
-                >
-                    { "One link…" }
-                </button>
+                if has_links {
+                    <button
+                        onclick={link_settings}
+                        aria-haspopup="dialog"
+                        title="Set the delay, loss and order of one link, or block it"
+                    >
+                        { "One link…" }
+                    </button>
+                }
                 { situation_buttons(&s, on_command) }
             </div>
             if has_links {

@@ -216,8 +216,11 @@ fn share_items(has_notes: bool, on_command: &Callback<Command>) -> Html {
             if has_notes {
                 { menu_item("Copy link with speaker notes", "", Command::CopyLinkWithNotes, on_command) }
             }
-            { embed("Copy as <iframe>", EmbedKind::Iframe) }
-            { embed("Copy as <lightcone-run>", EmbedKind::CustomElement) }
+            // Nobody writes a course page on a phone.
+            if !platform::is_narrow_screen() {
+                { embed("Copy as <iframe>", EmbedKind::Iframe) }
+                { embed("Copy as <lightcone-run>", EmbedKind::CustomElement) }
+            }
         </>
     }
 }
