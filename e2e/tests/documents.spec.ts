@@ -66,7 +66,9 @@ test('a class gets a sheet each and one key from typed names, CSV or a workbook,
   const dialog = page.getByRole('dialog', { name: 'Sheets for a class' });
   await dialog.getByRole('button', { name: 'Add task' }).click();
   const task = dialog.getByRole('group', { name: 'Task 2' });
+  await expect(task.getByRole('status')).toHaveCount(0);
   await task.getByRole('combobox', { name: 'Run' }).selectOption('The current run');
+  await expect(task.getByRole('status')).toContainText('Every student gets the same run');
   await task.getByRole('spinbutton', { name: 'Points' }).fill('10');
   const names = dialog.getByRole('textbox', { name: 'Names' });
   await names.fill('Ada\nAda');

@@ -1,6 +1,6 @@
 //! Editing and debugging a Python program.
 
-use crate::helpers::{pause_at_ms, records};
+use crate::helpers::{pause_at_ms, records, saved};
 use crate::tab::Tab;
 use lightcone_figures::ViewId;
 use lightcone_labs::program::{Edition, examples, guide};
@@ -8,6 +8,7 @@ use lightcone_model::features::program::{ProgramCommand, current_rejected_edit, 
 use lightcone_model::page::PaneHeight;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::screen::{ScreenCommand, Section};
+use lightcone_model::persistence::work::Kind;
 use serde_json::{Value, json};
 
 const FIRST: &str = include_str!("../../../../programs/first.py");
@@ -278,4 +279,24 @@ fn a_programs_own_view_called_system_keeps_that_name() {
         assert_eq!(s.document.view_titled(title), view);
         assert_eq!(s.view_source().find_view(&title.to_lowercase()), Some(view));
     }
+}
+
+#[test]
+fn editing_a_program_on_several_visits_leaves_one_card() {
+    let mut tab = Tab::open("#lab=program/ricart-agrawala");
+    for visit in 0..3 {
+        for line in 0..2 {
+            let text = format!("{}# {visit}.{line}\n", source(&tab));
+            tab.run(ProgramCommand::Type(text.clone()).into());
+            edit(&mut tab, text);
+            tab.go_to_end();
+            tab.wait_ms(500.0);
+        }
+        tab.close_and_open("");
+        tab.run(ProgramCommand::OpenLatest.into());
+    }
+    let titles =
+        |kind| Vec::from_iter(saved(&tab.browser, kind).into_iter().map(|item| item.title));
+    assert_eq!(titles(Kind::Program), ["Ricart–Agrawala"]);
+    assert_eq!(titles(Kind::Run), [""; 0]);
 }

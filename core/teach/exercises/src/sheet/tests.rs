@@ -27,6 +27,27 @@ fn a_sheet_depends_only_on_its_own_student() {
 }
 
 #[test]
+fn a_new_sheet_says_nothing_about_older_ones() {
+    for list in [
+        "Student,ID,SIS User ID,SIS Login ID,Section,Quiz 1 (77),Current Score\n  \
+         Points Possible,,,,,10.00,(read only)\n\"Li, Bo\",501,9001,bli,A,9.50,95\n\
+         \"Ng, Cy\",502,9002,cng,A,7.00,70",
+        "Name,Email,Group\nBo Li,b@x.edu,1\nCy Ng,c@x.edu,2",
+    ] {
+        let spec = SheetSpec {
+            names: list.into(),
+            ..SheetSpec::parse(SHEET_JSON).expect("a plan")
+        };
+        let roster = spec.roster().expect(list);
+        let summary = roster.summary.expect(list);
+        assert_eq!((roster.students.len(), roster.warnings), (2, Vec::new()));
+        for word in ["older", "earlier", "--"] {
+            assert!(!summary.contains(word), "{summary}");
+        }
+    }
+}
+
+#[test]
 fn names_are_read_as_people_and_spreadsheets_write_them() {
     let list =
         "\u{feff}sep=;\r\nName;Seed\r\n\"O\"\"Neil; Pat\";1\r\n;\r\nDoe, Jane, 2\r3\t李\t明\n4";
