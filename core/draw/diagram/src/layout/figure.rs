@@ -136,17 +136,14 @@ impl RunFigure {
             add_footer_of_view(&mut self.scene, source, &view);
         }
         self.add_heading(heading);
-        if let Some(clip) = self.scene.clip {
-            let rows = self.scene.rows.len() + 1;
-            let row_end = |row: usize| clip.y + clip.h * row as f32 / rows as f32;
-            self.scene.breaks.preferred.extend((1..rows).map(row_end));
-        }
         let edges = below.add_to(&mut self.scene, columns);
         self.scene.breaks.preferred.extend(edges);
     }
 
     fn add_heading(&mut self, heading: Scene) {
         self.scene.shift_down(heading.height);
+        let row_ends = self.scene.breaks.preferred.iter_mut();
+        row_ends.for_each(|y| *y += heading.height);
         self.scene.items.extend(heading.items);
     }
 

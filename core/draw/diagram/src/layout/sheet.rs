@@ -144,6 +144,7 @@ pub(crate) fn stack(rows: &mut dyn Iterator<Item = Scene>) -> Scene {
 /// Puts a further row of the axis below a scene.
 fn append_row(scene: &mut Scene, row: Scene, offset: f32) {
     let dy = scene.height;
+    scene.breaks.preferred.push(dy);
     let first_item = scene.items.len();
     let first_arrow = scene.arrows.len();
     for mut item in row.items {
