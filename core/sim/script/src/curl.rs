@@ -1,13 +1,11 @@
-//! Reads the `curl` commands of an assignment's demo as a lab's HTTP requests. Nothing is sent.
+//! Turns the `curl` commands of an assignment's demo into a script's HTTP requests. Nothing is sent.
 
-mod assumptions;
-pub(crate) mod demo;
-pub(crate) mod routes;
 mod shell;
 
 use crate::Result;
 use crate::cleanup::{plain, scale};
 use crate::command::Command;
+use crate::http::{path_of, without_time};
 use crate::migrations::Edition;
 use crate::parse::Statement;
 use crate::source::{body, classify_all};
@@ -16,7 +14,6 @@ use crate::words::{Dialect, Fragment, Word, cite};
 use lightcone_base::json::JsonValue;
 use lightcone_trace::ActionTime;
 use shell::Token;
-use std::ops::Range;
 
 const PROGRAMS: [&str; 2] = ["curl", "curl.exe"];
 /// Room for the largest payload. Without a limit, each unclosed quote would read the whole script.
@@ -67,10 +64,7 @@ pub(crate) fn without_prompt(line: Fragment<'_>) -> Fragment<'_> {
 
 /// The command of a line that calls curl, after any `at 40:`.
 pub(crate) fn command_of(line: Fragment<'_>) -> Option<Fragment<'_>> {
-    let command = match line.split_first().0 {
-        "at" | "after" => line.skip(line.text.find(':')? + 1),
-        _ => line,
-    };
+    let command = without_time(line);
     let (program, rest) = command.split_first();
     if !PROGRAMS.contains(&program) {
         return None;
@@ -123,7 +117,7 @@ pub(crate) fn refuse_command<T>(program: &Word, vocabulary: &Vocabulary) -> Resu
 }
 
 /// What to say about a line that failed because it needs a shell's variables, loops or substitutions.
-fn shell_advice(line: Fragment<'_>, script: &str) -> Option<&'static str> {
+pub(crate) fn shell_advice(line: Fragment<'_>, script: &str) -> Option<&'static str> {
     if command_of(line).is_some() || line.split_first().0 == "echo" {
         return None;
     }
@@ -148,8 +142,8 @@ pub(crate) fn refuse_skipped_parts(text: &str, vocabulary: &Vocabulary) -> Resul
         let Some(command) = command_of(line.whole).or(echo) else {
             continue;
         };
-        for call in read_calls(command).unwrap_or_default() {
-            refuse_glob(&call)?;
+        for call in read_statements(command, None, vocabulary).unwrap_or_default() {
+            refuse_glob(&call.command.words[2])?;
         }
         // An apostrophe in a text to print is harmless, and reading a call reports its quotes.
         let tokens = shell::tokens(command).unwrap_or_default();
@@ -178,15 +172,13 @@ pub(crate) fn refuse_skipped_parts(text: &str, vocabulary: &Vocabulary) -> Resul
 }
 
 /// Refuses a path with a list such as `{x,y}` or a range such as `[1-3]`.
-fn refuse_glob(call: &Call) -> Result<()> {
+fn refuse_glob(target: &Word) -> Result<()> {
     for (open, separator, close) in [('{', ',', '}'), ('[', '-', ']')] {
-        if let Some((_, rest)) = call.path().split_once(open)
+        if let Some((_, rest)) = path_of(target).split_once(open)
             && let Some((inside, _)) = rest.split_once(close)
             && inside.contains(separator)
         {
-            return call
-                .target
-                .error("curl would make several requests of this; write a line for each");
+            return target.error("curl would make several requests of this; write a line for each");
         }
     }
     Ok(())
@@ -231,28 +223,6 @@ pub(crate) fn read_sleep(line: Fragment<'_>, vocabulary: &Vocabulary) -> Option<
         vec![sleep.with_text("wait"), millis],
         vocabulary,
     ))
-}
-
-/// One call of curl.
-pub(crate) struct Call {
-    /// In the place of the word `curl`, since `-X` is optional.
-    method: Word,
-    /// The host, with its port if it has one.
-    address: Word,
-    /// The path with its query.
-    target: Word,
-    body: Option<Word>,
-    /// With any pipe that follows.
-    span: Range<usize>,
-    /// Whether it follows `&`.
-    is_simultaneous: bool,
-}
-
-impl Call {
-    /// The target without its query.
-    fn path(&self) -> &str {
-        self.target.text.split('?').next().unwrap_or_default()
-    }
 }
 
 /// The kind of the option `name`, which is all or a part of `word`.
@@ -322,69 +292,69 @@ fn read_body(body: &Word) -> Result<Word> {
     body.error("expected a JSON object in single quotes, as in: -d '{\"key\": \"x\"}'")
 }
 
-impl Call {
-    fn read(program: &Word, rest: &[Token], command: Fragment<'_>) -> Result<Call> {
-        let mut method = None;
-        let mut url = None;
-        let mut body = None;
-        // A pipe or a redirection only handles the output.
-        let mut arguments = rest
-            .iter()
-            .take_while(|token| matches!(token, Token::Argument(_)))
-            .map(Token::word);
-        while let Some(word) = arguments.next() {
-            let (kind, attached) = if plain(&word.text).starts_with('-') {
-                read_option(word)?
-            } else {
-                (OptionKind::Url, word.text.as_str())
-            };
-            let value = if kind == OptionKind::Flag || !attached.is_empty() {
-                word.with_text(attached)
-            } else if let Some(next) = arguments.next() {
-                next.clone()
-            } else {
-                return word.error(format!("expected more after {}", typed(word, command)));
-            };
-            let (slot, noun) = match kind {
-                OptionKind::Method => (&mut method, "method"),
-                OptionKind::Body => (&mut body, "body"),
-                OptionKind::Url => (&mut url, "URL"),
-                OptionKind::Ignored | OptionKind::Flag => continue,
-            };
-            if shell::has_variable(typed(&value, command)) {
-                return value.error("a script has no shell variables; write the value itself");
-            }
-            if slot.is_some() {
-                return value.error(format!(
-                    "{} would be a second {noun} of this request",
-                    cite(&value.text)
-                ));
-            }
-            *slot = Some(value);
+/// The words of a request: the method in the place of the word `curl`, the address, the target and
+/// perhaps a body.
+fn read_call(program: &Word, rest: &[Token], command: Fragment<'_>) -> Result<Vec<Word>> {
+    let mut method = None;
+    let mut url = None;
+    let mut body = None;
+    // A pipe or a redirection only handles the output.
+    let mut arguments = rest
+        .iter()
+        .take_while(|token| matches!(token, Token::Argument(_)))
+        .map(Token::word);
+    while let Some(word) = arguments.next() {
+        let (kind, attached) = if plain(&word.text).starts_with('-') {
+            read_option(word)?
+        } else {
+            (OptionKind::Url, word.text.as_str())
+        };
+        let value = if kind == OptionKind::Flag || !attached.is_empty() {
+            word.with_text(attached)
+        } else if let Some(next) = arguments.next() {
+            next.clone()
+        } else {
+            return word.error(format!("expected more after {}", typed(word, command)));
+        };
+        let (slot, noun) = match kind {
+            OptionKind::Method => (&mut method, "method"),
+            OptionKind::Body => (&mut body, "body"),
+            OptionKind::Url => (&mut url, "URL"),
+            OptionKind::Ignored | OptionKind::Flag => continue,
+        };
+        if shell::has_variable(typed(&value, command)) {
+            return value.error("a script has no shell variables; write the value itself");
         }
-        let Some(url) = url else {
-            return program.error("expected a URL, as in: curl http://localhost:8001/status");
-        };
-        let method = match method {
-            Some(word) => word.text.to_uppercase(),
-            None if body.is_some() => "POST".into(),
-            None => "GET".into(),
-        };
-        let (address, target) = split_url(&url, typed(&url, command));
-        Ok(Call {
-            method: program.with_text(method),
-            address,
-            target,
-            body: body.as_ref().map(read_body).transpose()?,
-            span: program.span.start..rest.last().map_or(program, Token::word).span.end,
-            is_simultaneous: false,
-        })
+        if slot.is_some() {
+            return value.error(format!(
+                "{} would be a second {noun} of this request",
+                cite(&value.text)
+            ));
+        }
+        *slot = Some(value);
     }
+    let Some(url) = url else {
+        return program.error("expected a URL, as in: curl http://localhost:8001/status");
+    };
+    let method = match method {
+        Some(word) => word.text.to_uppercase(),
+        None if body.is_some() => "POST".into(),
+        None => "GET".into(),
+    };
+    let (address, target) = split_url(&url, typed(&url, command));
+    let mut words = vec![program.with_text(method), address, target];
+    words.extend(body.as_ref().map(read_body).transpose()?);
+    Ok(words)
 }
 
-fn read_calls(command: Fragment<'_>) -> Result<Vec<Call>> {
+/// The requests of a command from [`command_of`].
+pub(crate) fn read_statements(
+    command: Fragment<'_>,
+    mut time: Option<ActionTime>,
+    vocabulary: &Vocabulary,
+) -> Result<Vec<Statement>> {
     let is_separator = |token: &Token| matches!(token, Token::Operator(sign) if sign.is("&") || sign.is("&&") || sign.is(";"));
-    let mut calls = Vec::new();
+    let mut statements = Vec::new();
     let mut is_simultaneous = false;
     for part in shell::tokens(command)?.split_inclusive(is_separator) {
         let separator = part.last().filter(|last| is_separator(last));
@@ -395,41 +365,24 @@ fn read_calls(command: Fragment<'_>) -> Result<Vec<Call>> {
             if let Some(piped) = rest.iter().find(is_call) {
                 return piped.word().error("put this request on a line of its own");
             }
-            calls.push(Call {
+            let mut words = read_call(program, rest, command)?;
+            if let Some(id) = vocabulary.addresses.get(&words[1].text) {
+                words[1].text.clone_from(id);
+            }
+            if !statements.is_empty() && !is_simultaneous {
+                time = None;
+            }
+            statements.push(Statement {
+                time,
+                // With any pipe that follows.
+                span: program.span.start..rest.last().map_or(program, Token::word).span.end,
                 is_simultaneous,
-                ..Call::read(program, rest, command)?
+                ..Statement::of(Command::from_curl(words))
             });
         } else if !program.is("echo") {
             return program.error("only curl can follow curl here; start a new line");
         }
         is_simultaneous = separator.is_some_and(|sign| sign.word().is("&"));
-    }
-    Ok(calls)
-}
-
-/// The requests of a command from [`command_of`].
-pub(crate) fn read_statements(
-    command: Fragment<'_>,
-    mut time: Option<ActionTime>,
-    vocabulary: &Vocabulary,
-) -> Result<Vec<Statement>> {
-    let mut statements = Vec::new();
-    for call in read_calls(command)? {
-        if !statements.is_empty() && !call.is_simultaneous {
-            time = None;
-        }
-        let mut node = call.address;
-        if let Some(id) = vocabulary.addresses.get(&node.text) {
-            node.text.clone_from(id);
-        }
-        let mut words = vec![call.method, node, call.target];
-        words.extend(call.body);
-        statements.push(Statement {
-            time,
-            span: call.span,
-            is_simultaneous: call.is_simultaneous,
-            ..Statement::of(Command::from_curl(words))
-        });
     }
     Ok(statements)
 }

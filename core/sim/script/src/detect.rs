@@ -3,6 +3,7 @@
 use crate::command::Verb;
 use crate::curl;
 use crate::header::labs_called;
+use crate::http::may_have_request;
 use crate::notation::arrows::{is_diagram_start, is_plain_arrow};
 use crate::notation::compact::split_event;
 use crate::parse::{Script, Statement, read_statements};
@@ -23,11 +24,11 @@ pub fn lab_id(text: &str) -> Option<&str> {
         .map(|line| line.rest.text)
 }
 
-/// The id of a script's lab, as far as the text tells it. Without a `lab` line, calls of curl choose
+/// The id of a script's lab, as far as the text tells it. Without a `lab` line, HTTP requests choose
 /// the lab by their paths, and only the labs themselves know those.
 pub fn lab_id_or_default(labs: Labs, text: &str) -> Option<&str> {
-    let calls_curl = || body(&lines(text)).any(|line| curl::command_of(line.whole).is_some());
-    lab_id(text).or_else(|| (!calls_curl()).then(|| labs.native[0].summary().id))
+    let has_request = || body(&lines(text)).any(|line| may_have_request(line.whole));
+    lab_id(text).or_else(|| (!has_request()).then(|| labs.native[0].summary().id))
 }
 
 /// Whether a `lab` line names the user's Python file.

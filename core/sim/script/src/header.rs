@@ -10,8 +10,8 @@ pub(crate) use spelling::{choice_key, find_key, lab_named, labs_called};
 
 use crate::Result;
 use crate::cleanup::{self, without_tag, without_units};
-use crate::curl::demo::Demo;
 use crate::detect::is_program_file;
+use crate::http::demo::Demo;
 use crate::migrations::Edition;
 use crate::source::{Line, body, with_keyword};
 use crate::vocabulary::Vocabulary;
@@ -174,7 +174,8 @@ pub(crate) fn read_lab(
     previous: Option<&Scenario>,
 ) -> Result<&'static dyn Lab> {
     let Some(text) = single_line(lines, "lab")? else {
-        return Ok(Demo::find(lines).lab(labs)?.unwrap_or(labs.native[0]));
+        let default = labs.native[0];
+        return Ok(Demo::find(lines, default).lab(labs)?.unwrap_or(default));
     };
     let id = text.text.to_lowercase();
 

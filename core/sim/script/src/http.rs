@@ -1,14 +1,24 @@
 //! Connects HTTP requests with the rest of a script: the user's names, and the lines around them.
+//!
+//! A request is a [`Command`] whose words are a method, a node, a target and perhaps a body, whether
+//! it was written as `POST S1 /acquire {…}` or as a call of curl.
 
+mod assumptions;
+pub(crate) mod demo;
+pub(crate) mod routes;
+
+use crate::cleanup::{Quotes, is_blank};
 use crate::command::{Command, Verb};
-use crate::curl::demo::split_port;
 use crate::parse::Statement;
+use crate::source::{Line, body};
 use crate::vocabulary::{Vocabulary, command_keywords};
 use crate::words::{Fragment, Word, join};
+use demo::split_port;
 use lightcone_base::json::{JsonObject, JsonValue, list, quote};
 use lightcone_spec::{HttpRoute, HttpTarget, LabSpec, ParamType};
 use percent_encoding::percent_decode_str;
 
+const METHODS: [&str; 5] = ["GET", "POST", "PUT", "PATCH", "DELETE"];
 /// Assignments agree on the routes of a causal store, but not on these keys.
 const KEY_SPELLINGS: [(&str, &str); 4] = [
     ("vector_clock", "vector"),
@@ -23,6 +33,37 @@ const CALL_GAP_US: u64 = 100_000;
 /// Without limits, each unclosed bracket would read the whole script again and again.
 const BODY_BYTES_MAX: usize = 20_000;
 const BODY_OBJECTS_MAX: usize = 16;
+
+/// Skips the `at 40:` or `when P1 send:` before a command.
+pub(crate) fn without_time(line: Fragment<'_>) -> Fragment<'_> {
+    if !["at", "after", "when", "as"].contains(&line.split_first().0) {
+        return line;
+    }
+    let mut quotes = Quotes::default();
+    let colon = line.text.find(|c| !quotes.cover(c) && c == ':');
+    colon.map_or(line, |colon| line.skip(colon + 1))
+}
+
+/// Whether a line is worth reading for requests. Unlike reading it, this needs no lab.
+pub(crate) fn may_have_request(line: Fragment<'_>) -> bool {
+    let has_method = || {
+        line.text
+            .split([' ', '\t', ',', ';', ':'])
+            .any(|word| METHODS.contains(&word))
+    };
+    let is_row = || {
+        without_time(line)
+            .split_label()
+            .is_some_and(|(label, _)| !METHODS.contains(&label.text.as_str()))
+    };
+    crate::curl::command_of(line).is_some()
+        || (line.text.contains('/') && has_method() && !is_row())
+}
+
+/// A target without its query.
+pub(crate) fn path_of(target: &Word) -> &str {
+    target.text.split('?').next().unwrap_or_default()
+}
 
 pub(crate) fn find_route(spec: &LabSpec, method: &str, target: &str) -> Option<&'static HttpRoute> {
     spec.http
@@ -186,13 +227,20 @@ pub(crate) fn use_ids(words: &mut [Word], vocabulary: &Vocabulary) {
     }
 }
 
+fn takes_body(line: Fragment<'_>) -> bool {
+    ["POST", "PUT"].contains(&without_time(line).split_first().0)
+}
+
 /// Extends a line such as `POST /acquire` to the end of a body that follows it in `text`.
 pub(crate) fn with_body<'a>(text: &'a str, line: Fragment<'a>) -> Option<Fragment<'a>> {
-    if !["POST", "PUT"].contains(&line.split_first().0) || line.text.ends_with('}') {
+    if !takes_body(line) {
         return None;
     }
-    let start = match line.text.find('{') {
-        Some(start) => line.offset + start,
+    let request = without_time(line);
+    // A bracket inside a word belongs to the path, as in `/write/{key}`.
+    let starts_word = |&(at, _): &(usize, &str)| request.text[..at].ends_with(is_blank);
+    let start = match request.text.match_indices('{').find(starts_word) {
+        Some((start, _)) => request.offset + start,
         None => text.len() - text[line.span().end..].trim_start().len(),
     };
     let rest = &text[start..text.floor_char_boundary(start + BODY_BYTES_MAX)];
@@ -203,9 +251,19 @@ pub(crate) fn with_body<'a>(text: &'a str, line: Fragment<'a>) -> Option<Fragmen
     });
     let (body, mut object) = body?;
 
+    // Released scripts skip what follows a body on the same line, except in a line that has a time,
+    // has a bracket in its path or ends in a bracket. Their runs must not change.
+    let is_on_line = start + body.len() <= line.span().end;
+    let is_first_bracket = !text[line.offset..start].contains('{');
+    let is_cut = request.offset == line.offset && is_first_bracket && !line.text.ends_with('}');
+    if is_on_line && !is_cut {
+        return None;
+    }
+
     // A line of JSON with one key may be an action of its own, as in `{"crash": {"node": "b2"}}`.
+    // A write's value may be an object too.
     let is_action = match &object.keys()[..] {
-        [key] if !body.contains('\n') => {
+        [key] if (is_on_line || key != "value") && !body.contains('\n') => {
             key == "http"
                 || command_keywords().any(|keyword| keyword == key)
                 || object.take(key).is_some_and(|value| value.is_object())
@@ -213,6 +271,19 @@ pub(crate) fn with_body<'a>(text: &'a str, line: Fragment<'a>) -> Option<Fragmen
         _ => false,
     };
     (!is_action).then(|| line.with_text(&text[line.offset..start + body.len()]))
+}
+
+/// A note about the first request whose line goes on after [`with_body`] has ended it.
+pub(crate) fn find_skipped_text(text: &str, lines: &[Line<'_>]) -> Option<String> {
+    let has_skipped_text = |line: &Fragment<'_>| {
+        let rest = text[line.span().end..].split(['\n', '\r', '#', '/']).next();
+        takes_body(*line) && rest.is_some_and(|rest| rest.contains(char::is_alphanumeric))
+    };
+    let line = body(lines).map(|line| line.whole).find(has_skipped_text)?;
+    Some(format!(
+        "the text after the body of line {} is skipped; put it on a line of its own",
+        line.line
+    ))
 }
 
 /// A note about the first request that names no node.

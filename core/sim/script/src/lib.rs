@@ -73,7 +73,7 @@ pub struct ScriptError {
     pub line: usize,
     pub column: usize,
     pub message: String,
-    /// Lines that run, for an error about a call of curl.
+    /// Lines that run, for an error about an HTTP request.
     pub examples: Vec<String>,
     /// The bytes of the command that cannot happen, if the script would make sense without it.
     command: Option<Range<usize>>,
@@ -162,7 +162,7 @@ fn compile_reusing(
 ) -> Result<CompiledScript> {
     let mut compiled = parse::Script::parse(labs, text, previous)
         .and_then(|script| schedule::schedule(&script, earlier))
-        .map_err(|error| curl::routes::with_examples(error, labs, text))?;
+        .map_err(|error| http::routes::with_examples(error, labs, text))?;
     if let Some(previous) = previous.filter(|previous| previous.lab == compiled.scenario.lab) {
         compiled.scenario.set_own_steps(previous.own_steps());
         compiled.scenario.set_remarks(previous.remarks());

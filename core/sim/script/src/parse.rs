@@ -4,10 +4,10 @@ use crate::Result;
 use crate::anchor::{self, Anchor};
 use crate::cleanup::{self, convert_unit};
 use crate::command::{Command, Effect, Verb, list_members};
-use crate::curl::{self, demo::Demo};
+use crate::curl;
 use crate::experiment::directives;
 use crate::header::{Header, read_event_name, read_sentence, textbook_scenario};
-use crate::http;
+use crate::http::{self, demo::Demo};
 use crate::migrations::Edition;
 use crate::names;
 use crate::phrases::{OPENING_WORDS, split_instant, split_sequence};
@@ -155,6 +155,7 @@ impl Script {
         } = &mut script;
         notes.extend(names::find_payloads(statements));
         notes.extend(names::resolve(statements)?);
+        notes.extend(http::find_skipped_text(text, &lines));
         notes.extend(http::find_implied_node(statements, vocabulary));
         http::pace_deliveries(statements, vocabulary);
         if edition >= Edition::Fifth {
@@ -326,7 +327,7 @@ impl Script {
             mut named,
             starts_outside,
         } = Mentions::find(lines, &rows, &header);
-        let demo = Demo::find(lines);
+        let demo = Demo::find(lines, header.scenario.lab);
         demo.check_routes(labs, header.scenario.lab)?;
         let addresses = demo.assign_nodes(&header, edition)?;
         named.extend(addresses.values().cloned());
@@ -335,7 +336,8 @@ impl Script {
             demo.add_concurrent_clients(&mut header);
         }
         let suggestions = demo.assumptions(&header, &addresses, &named);
-        let mut notes = demo.complete_header(&mut header, &addresses, named)?;
+        let has_lab_line = with_keyword(lines, "lab").next().is_some();
+        let mut notes = demo.complete_header(&mut header, &addresses, named, has_lab_line)?;
         header.leave_outside(&starts_outside);
 
         notes.extend(names::check_processes(&header.names)?);
@@ -344,7 +346,7 @@ impl Script {
             labs,
             vocabulary: Vocabulary {
                 addresses,
-                is_demo: !demo.text.is_empty(),
+                is_demo: body(lines).any(|line| curl::command_of(line.whole).is_some()),
                 edition,
                 ..Vocabulary::of(&scenario)
             },

@@ -520,3 +520,125 @@ fn the_first_error_names_what_a_script_lacks() {
         assert!(error.message.contains(advice), "{text}: {error}");
     }
 }
+
+#[test]
+fn the_paths_choose_the_lab_without_curl_too() {
+    let body = r#"{"resource_id": "oven", "client_id": "client_B"}"#;
+    let with_curl = format!("curl s1/acquire -d '{body}'\ncurl s1/locks");
+    for text in [
+        format!("POST /acquire\n{body}\nGET /locks"),
+        format!("POST S1 /acquire {body}\nGET S1 /locks"),
+    ] {
+        assert_same_run(&text, &with_curl);
+        assert_eq!(
+            compiled(&text).notes[0],
+            "the requests are simulated in raft-lock"
+        );
+    }
+    assert_error("GET /status", "line 1, column 5: the paths do not say");
+}
+
+#[test]
+fn a_request_in_a_message_chooses_no_lab() {
+    for text in [
+        "P1 send P2 \"a GET /locks\"",
+        "names API DB\nAPI send DB /locks",
+        "names as api\nas send api \"then: curl a/locks\"",
+    ] {
+        assert_eq!(compiled(text).scenario.lab.spec().id, "vector-clocks");
+    }
+}
+
+#[test]
+fn clients_take_the_names_in_the_bodies_without_curl_too() {
+    let consume = |name| format!(r#"POST b1 /consume {{"queue": "q", "consumer_id": "{name}"}}"#);
+    for (lines, names) in [
+        (vec![consume("baker")], ["baker", "w2"]),
+        (vec![consume("baker"), consume("w1")], ["w1", "baker"]),
+        (
+            vec![format!("at 5: {} & {}", consume("ann"), consume("bo"))],
+            ["ann", "bo"],
+        ),
+        (
+            vec![
+                "p1 produce q m".into(),
+                format!("when b1 receive: {}", consume("ann")),
+            ],
+            ["ann", "w2"],
+        ),
+    ] {
+        let scenario = compiled(&format!("lab queue\n{}", lines.join("\n"))).scenario;
+        assert!(
+            scenario.display_names().ends_with(&names.map(String::from)),
+            "{lines:?}"
+        );
+    }
+    assert_same_run(
+        &format!("lab queue\n{}", consume("baker")),
+        r#"curl b1/consume -d '{"queue": "q", "consumer_id": "baker"}'"#,
+    );
+}
+
+#[test]
+fn a_body_on_several_lines_may_follow_any_path() {
+    for (request, plain) in [
+        (
+            "POST /write/{key}\n{\n  \"value\": 5\n}",
+            r#"C1 write "{key}" 5"#,
+        ),
+        (
+            "POST /write/{key} {\n  \"value\": 5\n}",
+            r#"C1 write "{key}" 5"#,
+        ),
+        ("at 7: POST /write/x\n{\"value\": 5}", "at 7: C1 write x 5"),
+        (
+            "POST /write/x\n{\"value\": {\"a\": 1}}",
+            r#"C1 write x {"a":1}"#,
+        ),
+        (
+            "POST /write/x {\"value\": {\"a\": 1}\n}",
+            r#"C1 write x {"a":1}"#,
+        ),
+    ] {
+        assert_same_run(
+            &format!("lab mesi\n{request}"),
+            &format!("lab mesi\n{plain}"),
+        );
+    }
+}
+
+#[test]
+fn a_route_of_several_labs_has_no_owner() {
+    for (text, error) in [
+        (
+            "curl s1/locks\ncurl s2/\ncurl s3/",
+            "line 2, column 8: the simulated service has no GET /;",
+        ),
+        (
+            "GET /locks\nGET /\nGET /",
+            "line 2, column 5: the simulated service has no GET /;",
+        ),
+        (
+            "lab queue\nGET /\nGET /locks",
+            "line 3, column 5: the simulated service has no GET /locks;",
+        ),
+        (
+            "GET /\nGET /keys\nGET /locks\nGET /keys",
+            "line 3, column 5: GET /locks belongs to the lab raft-lock, but GET /keys in line 2 to causal-kv",
+        ),
+    ] {
+        assert_error(text, error);
+    }
+}
+
+#[test]
+fn text_after_a_body_is_skipped_as_in_released_scripts_but_with_a_note() {
+    let write = "lab mesi\nPOST C1 /write/x {\"value\": 5}";
+    let text = format!("{write} & GET C2 /status");
+    assert_same_run(&text, write);
+    assert_eq!(
+        compiled(&text).notes,
+        ["the text after the body of line 2 is skipped; put it on a line of its own"]
+    );
+    assert_eq!(compiled(&format!("{write} # five")).notes, [""; 0]);
+}

@@ -173,11 +173,13 @@ fn a_guide_an_exercise_and_a_presentation_need_one_more_part() {
 }
 
 #[test]
-fn only_a_call_of_curl_leaves_the_lab_of_a_script_open() {
+fn only_an_http_request_leaves_the_lab_of_a_script_open() {
     for (script, lab) in [
         ("lab queue\ncurl localhost:5000/produce", Some("queue")),
         ("P1 send P2 curl", Some("vector-clocks")),
         ("curl localhost:5000/produce", None),
+        ("POST /produce", None),
+        ("A -> B: hi\nB: GET /x", Some("vector-clocks")),
     ] {
         assert_eq!(
             lightcone_script::lab_id_or_default(lightcone_labs::BUILT_IN, script),

@@ -28,7 +28,7 @@ impl OperationHints {
         self
     }
 
-    /// An error in a call of curl shows its route.
+    /// An error in an HTTP request shows its route.
     pub const fn http_example(mut self) -> OperationHints {
         self.is_http_example = true;
         self

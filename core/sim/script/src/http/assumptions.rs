@@ -1,6 +1,6 @@
 //! Says where a lab's default differs from what a demo's own service may do.
 
-use super::demo::{Demo, route_of};
+use super::demo::Demo;
 use crate::Suggestion;
 use crate::header::Header;
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,9 +19,9 @@ impl Demo {
     ) -> Vec<Suggestion> {
         let calls = |operation: &str| {
             let routes = self
-                .calls
+                .requests
                 .iter()
-                .map(|call| route_of(call, header.scenario.lab));
+                .map(|request| request.route(header.scenario.lab));
             routes.flatten().any(|route| route.operation == operation)
         };
         let mut found = Vec::from_iter(unnamed_nodes(header, addresses, named));

@@ -1,7 +1,8 @@
 //! Finds a demo's lab by its routes, and shows the lab's own where the demo has others.
 
-use super::demo::{Demo, route_of};
-use super::{Call, command_of, shell_advice};
+use super::demo::{Demo, Request};
+use super::path_of;
+use crate::curl::shell_advice;
 use crate::header::read_lab;
 use crate::source::{body, lines};
 use crate::words::join;
@@ -16,12 +17,19 @@ fn http_labs(labs: Labs) -> impl Iterator<Item = &'static dyn Lab> + Clone {
     all.filter(|lab| !lab.spec().http.is_empty())
 }
 
-fn lab_with_route(labs: Labs, call: &Call) -> Option<&'static dyn Lab> {
-    http_labs(labs).find(|lab| route_of(call, *lab).is_some())
+fn labs_with_route(labs: Labs, request: &Request) -> impl Iterator<Item = &'static dyn Lab> {
+    http_labs(labs).filter(|lab| request.route(*lab).is_some())
 }
 
-fn request_line(call: &Call) -> String {
-    format!("{} {}", call.method.text, call.path())
+/// The id of the only lab with a request's route. A shared one, such as `/`, has no owner.
+fn owner_of(labs: Labs, request: &Request) -> Option<&'static str> {
+    let mut having = labs_with_route(labs, request);
+    let first = having.next()?;
+    having.next().is_none().then_some(first.spec().id)
+}
+
+fn request_line(request: &Request) -> String {
+    format!("{} {}", request.method.text, path_of(&request.target))
 }
 
 /// The words of a lab's id, routes and keys.
@@ -62,9 +70,9 @@ fn likely_labs(labs: Labs, text: &str) -> Vec<&'static dyn Lab> {
 }
 
 impl Demo {
-    fn has_foreign_call(&self, labs: Labs) -> bool {
-        let is_foreign = |call| lab_with_route(labs, call).is_none();
-        self.has_malformed_call || self.calls.iter().any(is_foreign)
+    fn has_foreign_request(&self, labs: Labs) -> bool {
+        let is_foreign = |request| labs_with_route(labs, request).next().is_none();
+        self.has_malformed_call || self.requests.iter().any(is_foreign)
     }
 
     /// The lab whose words the demo uses most. It only chooses which routes an error shows.
@@ -74,29 +82,37 @@ impl Demo {
 
     /// Whether the words of its paths point to different labs.
     fn seems_mixed(&self, labs: Labs) -> bool {
-        let only_lab = |call: &Call| match likely_labs(labs, call.path())[..] {
+        let only_lab = |request: &Request| match likely_labs(labs, path_of(&request.target))[..] {
             [lab] => Some(lab.spec().id),
             _ => None,
         };
-        BTreeSet::from_iter(self.calls.iter().filter_map(only_lab)).len() > 1
+        BTreeSet::from_iter(self.requests.iter().filter_map(only_lab)).len() > 1
     }
 
-    /// The lab that has the most of these routes.
+    /// The lab that owns the most of these routes, or else has the most.
     pub(crate) fn lab(&self, labs: Labs) -> Result<Option<&'static dyn Lab>> {
-        if self.has_foreign_call(labs) {
+        if self.has_foreign_request(labs) {
             // The script cannot run, and this lab gives it the most useful error.
             return Ok(self.likely_lab(labs).or(http_labs(labs).next()));
         }
-        let Some(first) = self.calls.first() else {
+        let Some(first) = self.requests.first() else {
             return Ok(None);
         };
-        let count = |lab: &&dyn Lab| {
-            let routes = self.calls.iter().filter_map(|call| route_of(call, *lab));
-            routes.count()
+        let fit = |lab: &&dyn Lab| {
+            let routed = self
+                .requests
+                .iter()
+                .filter(|request| request.route(*lab).is_some());
+            let owned = routed.clone().filter_map(|request| owner_of(labs, request));
+            (owned.count(), routed.count())
         };
-        let most = http_labs(labs).map(|lab| count(&lab)).max();
-        let fitting = Vec::from_iter(http_labs(labs).filter(|lab| Some(count(lab)) == most));
-        if fitting.len() == 1 || most < Some(self.calls.len()) {
+        let best = http_labs(labs)
+            .map(|lab| fit(&lab))
+            .max()
+            .unwrap_or_default();
+        let fitting = Vec::from_iter(http_labs(labs).filter(|lab| fit(lab) == best));
+        let (_, routed_count) = best;
+        if fitting.len() == 1 || routed_count < self.requests.len() {
             return Ok(fitting.first().copied());
         }
         let choices = fitting.iter().map(|lab| format!("lab {}", lab.spec().id));
@@ -106,28 +122,24 @@ impl Demo {
         ))
     }
 
-    /// Refuses the first call that the lab has no route for.
+    /// Refuses the first request that the lab has no route for.
     pub(crate) fn check_routes(&self, labs: Labs, lab: &dyn Lab) -> Result<()> {
         if lab.spec().http.is_empty() {
             return Ok(());
         }
-        let is_unknown = |call: &&Call| route_of(call, lab).is_none();
-        let Some(call) = self.calls.iter().find(is_unknown) else {
+        let Some(unknown) = self
+            .requests
+            .iter()
+            .find(|request| request.route(lab).is_none())
+        else {
             return Ok(());
         };
-        // A route that several labs have, such as `/`, is no sign of another service.
-        let only_lab = |call: &Call| {
-            let mut having = http_labs(labs).filter(|lab| route_of(call, *lab).is_some());
-            let first = having.next()?;
-            having.next().is_none().then_some(first)
-        };
-        let own = self.calls.iter().find(|call| !is_unknown(call));
-        call.target.error(match (only_lab(call), own) {
+        let is_own = |request: &&Request| owner_of(labs, request) == Some(lab.spec().id);
+        unknown.target.error(match (owner_of(labs, unknown), self.requests.iter().find(is_own)) {
             (Some(other), Some(own)) => format!(
-                "{} belongs to the lab {}, but {} in line {} to {}; a script runs one service, so \
+                "{} belongs to the lab {other}, but {} in line {} to {}; a script runs one service, so \
                  split the file",
-                request_line(call),
-                other.spec().id,
+                request_line(unknown),
                 request_line(own),
                 own.method.line,
                 lab.spec().id
@@ -135,11 +147,11 @@ impl Demo {
             _ if self.seems_mixed(labs) => format!(
                 "the simulated service has no {}; write each request with its routes and keys, and \
                  split the file if it addresses several services",
-                request_line(call)
+                request_line(unknown)
             ),
             _ => format!(
                 "the simulated service has no {}; write each request with its routes and keys",
-                request_line(call)
+                request_line(unknown)
             ),
         })
     }
@@ -187,7 +199,7 @@ fn examples(lab: &dyn Lab) -> Vec<String> {
         .collect()
 }
 
-/// Adds lines that run to an error, if a call is at fault or will be once that error is corrected.
+/// Adds lines that run to an error, if a request is at fault or will be once that error is corrected.
 /// A line that needs a shell gets an error that says so.
 pub(crate) fn with_examples(mut error: ScriptError, labs: Labs, text: &str) -> ScriptError {
     let lines = lines(text);
@@ -198,18 +210,19 @@ pub(crate) fn with_examples(mut error: ScriptError, labs: Labs, text: &str) -> S
         error.message = advice.into();
     }
 
-    let demo = Demo::find(&lines);
+    let lab = read_lab(labs, &lines, None);
+    let demo = Demo::find(&lines, *lab.as_ref().unwrap_or(&labs.native[0]));
     let faulty = body(&lines)
         .take_while(|line| line.whole.line <= error.line)
         .last();
-    let is_in_call = faulty.is_some_and(|line| command_of(line.whole).is_some());
-    let has_foreign_call = demo.has_foreign_call(labs);
-    if !is_in_call && !has_foreign_call {
+    let is_in_request = faulty.is_some_and(|line| demo.lines.contains(&line.whole.line));
+    let has_foreign_request = demo.has_foreign_request(labs);
+    if !is_in_request && !has_foreign_request {
         return error;
     }
     let is_unknown =
-        has_foreign_call && crate::lab_id(text).is_none() && demo.likely_lab(labs).is_none();
-    error.examples = match read_lab(labs, &lines, None) {
+        has_foreign_request && crate::lab_id(text).is_none() && demo.likely_lab(labs).is_none();
+    error.examples = match lab {
         _ if is_unknown => http_labs(labs).flat_map(examples).collect(),
         Ok(lab) if !lab.spec().http.is_empty() => examples(lab),
         _ => Vec::new(),
