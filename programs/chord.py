@@ -6,7 +6,8 @@ is the successor of n + 2^i, so each hop along a finger at least halves
 the distance to the node before the key.
 
 A new node only looks up its successor. Periodic stabilization then
-corrects the other successors, predecessors and fingers.
+corrects the other successors, predecessors and fingers. Unlike in the
+paper, a node first probes its fingers, and repairs only stale ones.
 
 Messages: O(log n) per lookup: one for each hop, and one answer.
 
@@ -22,9 +23,10 @@ NETWORK = {"delay_ms": 15}
 FAULTS = ["pause", "delay", "reordering"]
 SETTINGS = {
     "bits": 7,  # the length of an id
-    "stabilize_ms": 2000,  # the time between repairs of the pointers
+    "stabilize_ms": 2000,  # the time between checks of the pointers
     "before_key": False,  # never forward to a finger equal to the key
 }
+ROUTINE = ["maintenance", "probe", "probe_reply"]
 COUNT_ALL_REQUESTS = True
 BREAK = {"no-fingers": "Forwards every lookup to the successor."}
 
@@ -204,14 +206,28 @@ class Process:
                     "Predecessor")
 
     def after_maintenance(self):
-        self.stabilize()
-        # Look up each finger again. on_found stores the answers.
-        for index, start in enumerate(finger_starts(self.id)):
-            if between(self.id, start, self.fingers[0]):
-                self._set_finger(index, self.fingers[0])
-            else:
-                self.on_find(me, start, [], n=0)  # nobody waits for it
+        """Asks each finger for its predecessor, to find stale ones."""
+        for finger in dict.fromkeys(self.fingers):
+            send(name_of(finger), "probe")
         timer("maintenance", settings["stabilize_ms"])
+
+    def on_probe(self, sender):
+        send(sender, "probe_reply", node=self.predecessor)
+
+    def on_probe_reply(self, sender, node):
+        starts = finger_starts(self.id)
+        for index, finger in enumerate(self.fingers):
+            if finger != id_of(sender):
+                continue
+            start = starts[index]
+            if index == 0:
+                if node != self.id:
+                    self.stabilize()
+            elif between(self.id, start, self.fingers[0]):
+                self._set_finger(index, self.fingers[0])
+            elif node is None or not between(node, start, finger):
+                # The finger does not own its key. on_found replaces it.
+                self.on_find(me, start, [], n=0)  # nobody waits for it
 
     def _enter_ring(self, fingers):
         self.fingers = fingers
