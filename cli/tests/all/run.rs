@@ -705,3 +705,73 @@ fn a_timer_that_is_fired_or_moved_by_hand_breaks_an_assumption_about_time() {
         assert!(broken.to_string().contains("fired by hand"), "{line}");
     }
 }
+
+/// The sentences of the steps of a script.
+#[cfg(feature = "python")]
+fn step_texts(file: &str) -> Vec<String> {
+    let result = stdout_json(&lightcone(&["run", file]));
+    let steps = result["steps"].as_array().unwrap().iter();
+    Vec::from_iter(steps.map(|step| step["says"].as_str().unwrap().into()))
+}
+
+#[test]
+#[cfg(feature = "python")]
+fn a_chord_lookup_fits_on_a_page_whenever_it_starts() {
+    // The second lookup overlaps a round of maintenance.
+    for time in ["", "at 3990: "] {
+        let script =
+            format!("lab program/chord\nset bits=6 processes=[3,14,26,40,51]\n{time}P3 lookup 46");
+        let file = temp_file("chord-lookup.lightcone", &script);
+        let steps = step_texts(&file);
+        assert!(
+            steps.len() == 4 && steps[0].starts_with("P3 looks up key 46."),
+            "{steps:?}"
+        );
+
+        // A figure that is too tall gets a warning.
+        let figure = temp_file("chord-lookup.svg", "");
+        let output = lightcone(&[
+            "render",
+            &file,
+            "--preset",
+            "page",
+            "--caption",
+            "-o",
+            &figure,
+        ]);
+        assert_eq!(
+            (output.status.code(), stderr(&output).as_str()),
+            (Some(0), "")
+        );
+    }
+}
+
+#[test]
+#[cfg(feature = "python")]
+fn each_vote_is_told_in_the_step_in_which_it_is_cast() {
+    let steps = |lines: &str| {
+        let script = format!(
+            "lab program/two-phase-commit\nset processes={{\"coordinator\":1,\"site\":3}}\n{lines}"
+        );
+        step_texts(&temp_file("votes.lightcone", &script))
+    };
+    let by_hand = steps("coordinator commit\nsite1 receive\nsite2 receive\nsite3 receive");
+    assert_eq!(by_hand.len(), 4);
+    for (number, text) in (1..).zip(&by_hand[1..]) {
+        assert!(
+            text.contains(&format!(". site{number} votes yes")),
+            "{by_hand:?}"
+        );
+    }
+
+    let late = steps("delay coordinator site3 90\ncoordinator commit");
+    let step_of = |words| {
+        late.iter()
+            .position(|text| text.contains(words))
+            .expect(words)
+    };
+    assert!(
+        step_of("site2 does the same") < step_of("site3 votes yes"),
+        "{late:?}"
+    );
+}

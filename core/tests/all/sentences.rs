@@ -167,3 +167,33 @@ fn a_cache_access_is_one_step_even_with_an_eviction() {
         assert!(last.contains(" back") && last.contains("(M→I)"), "{last}");
     }
 }
+
+#[test]
+fn servers_that_time_out_together_are_told_together() {
+    let tie = steps("lab raft-lock\nset servers=3 election_ms=[180,180]\nuntil 250");
+    let opening = "S1, S2 and S3 time out at 180 ms and start an election for term 1.";
+    assert!(tie[0].1.starts_with(opening), "{tie:?}");
+
+    // Servers that cannot reach each other have separate elections.
+    let apart =
+        steps("lab raft-lock\nset servers=3 election_ms=[180,180]\nat 0: partition S1\nuntil 250");
+    assert!(
+        apart.iter().all(|(_, text)| !text.contains("first")),
+        "{apart:?}"
+    );
+
+    step_with("lab raft-lock\nset servers=3\nuntil 400", "times out first");
+}
+
+#[test]
+fn each_of_sixty_sends_has_its_step() {
+    let sends = (1..=60).map(|number| format!("P1 send P2 m{number}\n"));
+    let steps = steps(&String::from_iter(sends));
+    assert_eq!(steps.len(), 60);
+    for (number, (_, text)) in (1..).zip(steps) {
+        assert!(
+            text.contains(&format!("P1 sends m{number} to P2")),
+            "{text}"
+        );
+    }
+}

@@ -390,7 +390,9 @@ impl StepWriter<'_> {
                     .machine
                     .ask_narrator(&**narrator, store.records(), self.log, query)
             }
-            AnyNarrator::Causal(narrator) => narrator.answer(self.run, self.log, query),
+            AnyNarrator::Causal(narrator) => {
+                narrator.answer(self.run, self.log, &self.silences, query)
+            }
         }
     }
 }

@@ -21,7 +21,7 @@ use lightcone_protocol::episodes::{
 use lightcone_trace::frame::Status;
 use lightcone_trace::{MessageId, NodeId, Record, RecordId, RecordKind, RequestAction};
 use requests::{ClientState, Operation};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::mem::discriminant;
 use wording::Writer;
 
@@ -30,7 +30,7 @@ type Cx<'a> = CheckContext<'a, RaftLock>;
 /// Something to tell about a record. It holds only what the record itself does not say.
 #[derive(Clone)]
 enum Fact {
-    /// A server's election timer is the first to expire in the run.
+    /// A server's election timer is the first to expire in the run, or expires in the same instant.
     FirstTimeout,
     /// A server's election timer expires because a leader's message to it was lost.
     TimeoutAfterLoss,
@@ -162,6 +162,9 @@ pub(crate) struct RaftNarrator {
     effects: EpisodeMap<ActionEffect>,
     /// The record of the latest fault, repair or change of the network.
     last_fault: RecordId,
+    first_campaign_us: Option<u64>,
+    /// The servers whose election timers expire at that time.
+    first_to_time_out: BTreeSet<NodeId>,
     /// The latest election that could reach a majority.
     last_election: Option<EpisodeId>,
     /// The latest election that was won.

@@ -11,9 +11,6 @@ use lightcone_base::sort::sort_by_key;
 use lightcone_protocol::episodes::{Episode, EpisodeId, EpisodeKind, EpisodeLog};
 use lightcone_trace::{Action, ActionTime, RecordId, RecordKind};
 
-/// After this many requests without another action between them, a user's requests are folded like
-/// generated load.
-const REQUESTS_TOLD_SINGLY: usize = 24;
 /// How many episodes at the start of a burst are told singly.
 const BURST_TOLD_SINGLY: usize = 2;
 /// How many generated requests are told before the load is folded.
@@ -67,7 +64,6 @@ pub(super) fn group_episodes(run: &Run, log: &EpisodeLog) -> Vec<EpisodeGroup> {
         request_times_us: request_times_us(run),
         groups: Vec::new(),
         counts: Vec::new(),
-        request_count: 0,
         load_count: 0,
         burst_count: 0,
     };
@@ -115,8 +111,6 @@ struct Grouper<'a> {
     groups: Vec<EpisodeGroup>,
     /// The episodes of each kind since the user's last action.
     counts: Vec<(&'static EpisodeKind, usize)>,
-    /// The user's requests since any other action.
-    request_count: usize,
     /// The requests that a load has generated.
     load_count: usize,
     /// The episodes in a row that have begun before the previous one ended.
@@ -128,11 +122,6 @@ impl Grouper<'_> {
         let episode = self.log.episode(id);
         let is_users_request = self.is_users_request(episode);
         let is_intervention = self.is_intervention(episode);
-        self.request_count = if is_intervention {
-            0
-        } else {
-            self.request_count + usize::from(is_users_request)
-        };
         self.burst_count = if self.continues_burst(episode) {
             self.burst_count + 1
         } else {
@@ -141,8 +130,7 @@ impl Grouper<'_> {
         let is_in_burst = self.burst_count >= BURST_TOLD_SINGLY;
 
         // An action by the user ends a repetition, so that its consequences are told in full.
-        let is_single_request =
-            is_users_request && !is_in_burst && self.request_count <= REQUESTS_TOLD_SINGLY;
+        let is_single_request = is_users_request && !is_in_burst;
         let is_action = is_intervention || is_single_request;
         if is_action {
             self.end_repetition();

@@ -196,6 +196,7 @@ impl Observer<'_, '_> {
     pub(super) fn on_campaign(&mut self, term: Term, is_prevote: bool, is_transfer: bool) {
         let server = self.record.node;
         let input = self.state.input;
+        let is_provoked = is_transfer || self.begins_episode(input);
         let config = self.server(server).config;
         let new_campaign = Campaign {
             server,
@@ -216,7 +217,7 @@ impl Observer<'_, '_> {
             _ => {
                 self.end_campaign(server);
                 self.join_rival(term)
-                    .unwrap_or_else(|| self.begin_election(term, is_transfer, is_in_minority))
+                    .unwrap_or_else(|| self.begin_election(term, is_provoked, is_in_minority))
             }
         };
         if let Some(election) = self.state.elections.get_mut(episode) {
@@ -238,6 +239,12 @@ impl Observer<'_, '_> {
             self.assign(id, Some(episode));
         }
         self.take_effects(episode);
+        let now_us = self.record.at_us;
+        let is_first = *self.state.first_campaign_us.get_or_insert(now_us) == now_us;
+        let has_timed_out = self.at(input).kind == RecordKind::Timeout && !is_provoked;
+        if is_first && has_timed_out && self.state.first_to_time_out.insert(server) {
+            self.tell(episode, Fact::FirstTimeout);
+        }
         self.tell(episode, Fact::Campaign { term, is_prevote });
         if is_in_minority {
             self.tell(episode, Fact::NoMajority);
@@ -288,11 +295,9 @@ impl Observer<'_, '_> {
         Some(episode)
     }
 
-    fn begin_election(&mut self, term: Term, is_transfer: bool, is_in_minority: bool) -> EpisodeId {
+    fn begin_election(&mut self, term: Term, is_provoked: bool, is_in_minority: bool) -> EpisodeId {
         let state = &*self.state;
         let node = self.record.node;
-        let is_provoked = is_transfer || self.begins_episode(state.input);
-        let is_first = state.servers.iter().all(|server| server.election.is_none());
         let is_working = |leader| self.log.faults().obstacle(leader, node).is_none();
         let has_leader = state.leader().is_some_and(is_working);
         let cause = if is_provoked {
@@ -304,9 +309,7 @@ impl Observer<'_, '_> {
         let episode = self.begin_at_input(self.election_kind());
         self.log.episode_mut(episode).joined_to = cause;
         let has_lost_heartbeat = std::mem::take(&mut self.server(node).has_lost_heartbeat);
-        if !is_provoked && is_first {
-            self.tell(episode, Fact::FirstTimeout);
-        } else if !is_provoked && has_leader && has_lost_heartbeat {
+        if !is_provoked && has_leader && has_lost_heartbeat {
             self.tell(episode, Fact::TimeoutAfterLoss);
         }
 

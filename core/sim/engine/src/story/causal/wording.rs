@@ -3,6 +3,7 @@
 use super::CausalNarrator;
 use super::handler::{Handler, name, operation, quote, request_label};
 use crate::Run;
+use crate::story::silence::Silences;
 use lightcone_base::format::capitalised;
 use lightcone_base::sort::set_of;
 use lightcone_protocol::episodes::{
@@ -25,10 +26,11 @@ impl CausalNarrator {
         &self,
         run: &Run,
         log: &EpisodeLog,
+        silences: &Silences<'_>,
         query: NarratorQuery<'_>,
     ) -> Option<Wording> {
         let text = match query {
-            NarratorQuery::Episode(episode) => return Some(self.describe(run, episode)),
+            NarratorQuery::Episode(episode) => return Some(self.describe(run, silences, episode)),
             NarratorQuery::Repetition(episodes) => {
                 return Some(self.describe_repetition(run, log, episodes));
             }
@@ -42,12 +44,12 @@ impl CausalNarrator {
         Some(Wording::new("", text))
     }
 
-    fn describe(&self, run: &Run, episode: EpisodeId) -> Wording {
+    fn describe(&self, run: &Run, silences: &Silences<'_>, episode: EpisodeId) -> Wording {
         let handlers = self.handlers_of(episode);
         let mut clauses = Vec::new();
         let mut rest = handlers;
         while let [first, later @ ..] = rest {
-            let (echoes, others) = later.split_at(count_echoes(run, first, later));
+            let (echoes, others) = later.split_at(count_echoes(run, silences, first, later));
             rest = others;
             clauses.extend(first.clauses(run, false));
             clauses.extend(describe_echoes(run, echoes));
@@ -138,14 +140,17 @@ impl CausalNarrator {
 }
 
 /// How many of the `later` handlers in a row say the same as `first`, each about another process.
-fn count_echoes(run: &Run, first: &Handler, later: &[Handler]) -> usize {
+/// They share one clause, so none of them may begin a step of its own.
+fn count_echoes(run: &Run, silences: &Silences<'_>, first: &Handler, later: &[Handler]) -> usize {
     let Some(predicate) = first.predicate(run) else {
         return 0;
     };
     let mut speakers = BTreeSet::new();
     speakers.insert(first.process(run));
     for (count, other) in later.iter().enumerate() {
-        if other.predicate(run) != Some(predicate) {
+        let begins_step = run.is_chosen_by_hand(run.trace().record(other.input))
+            || silences.end_between(first.last, other.input).is_some();
+        if begins_step || other.predicate(run) != Some(predicate) {
             return count;
         }
         let is_new_speaker = speakers.insert(other.process(run));
@@ -165,21 +170,22 @@ fn describe_echoes(run: &Run, echoes: &[Handler]) -> Option<Clause> {
                 .map(|handler| handler.process(run).to_string()),
         )
     };
-    let (last, others) = echoes.split_last()?;
-    let mut text = run.narrated_text(last.input)?;
-    if !others.is_empty() {
-        text = format!("Like {}, {text}", list(others));
-    }
+    let (first, others) = echoes.split_first()?;
+    let predicate = first.predicate(run)?;
     // After "P2 votes for P1", "the same goes for P3" could mean a vote for P3.
-    let brief = match last.predicate(run)?.split(' ').next()? {
-        "is" | "has" | "must" | "may" => format!("The same goes for {}.", list(echoes)),
+    let do_the_same = |handlers: &[Handler]| match predicate.split(' ').next() {
+        Some("is" | "has" | "must" | "may") => format!("The same goes for {}.", list(handlers)),
         _ => format!(
             "{} {} the same.",
-            list(echoes),
-            agree(echoes.len(), "does", "do")
+            list(handlers),
+            agree(handlers.len(), "does", "do")
         ),
     };
-    Some(Clause::sentence(last.last, text).briefly(brief))
+    let mut text = run.narrated_text(first.input)?;
+    if !others.is_empty() {
+        text = format!("{text} {}", do_the_same(others));
+    }
+    Some(Clause::sentence(echoes.last()?.last, text).briefly(do_the_same(echoes)))
 }
 
 /// A sentence for each of the first few phrases, about all processes that have it.

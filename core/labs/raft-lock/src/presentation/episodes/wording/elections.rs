@@ -4,6 +4,7 @@ use super::Writer;
 use crate::presentation::episodes::Fact;
 use crate::presentation::episodes::elections::{Campaign, MissingVote, Rival, StepDown, Tally};
 use crate::protocol::Term;
+use lightcone_base::format::format_ms;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, Wording, agree, count_in_words, join_with_and,
 };
@@ -28,6 +29,10 @@ impl Writer<'_, '_> {
 
     pub(super) fn election_clause(&self, id: RecordId, fact: &Fact) -> Option<Clause> {
         Some(match *fact {
+            Fact::FirstTimeout if self.state.first_to_time_out.len() > 1 => {
+                let time = format_ms(self.at(id).at_us);
+                self.clause(id, "time", format!("out at {time}")).shared()
+            }
             Fact::FirstTimeout => self.clause(id, "time", "out first"),
             Fact::TimeoutAfterLoss => {
                 self.clause(id, "time", "out after a leader's message to it was lost")
