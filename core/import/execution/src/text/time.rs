@@ -8,8 +8,6 @@ use crate::LogEvent;
 
 /// The keys for a time in JSON and in expressions.
 pub const TIME_KEYS: Words = Words("time t timestamp ts @timestamp date asctime time_ms");
-/// A time further into the line is part of the message.
-const SEARCHED_BYTES: usize = 64;
 pub const MONTHS: [&str; 12] = [
     "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
 ];
@@ -56,10 +54,8 @@ pub fn digits_at(text: &str, at: usize) -> usize {
 
 /// Where `12:34:56` starts.
 pub fn find_clock(text: &str) -> Option<usize> {
-    let windows = text.as_bytes().windows(CLOCK_PATTERN.len());
-    let start = windows
-        .take(SEARCHED_BYTES)
-        .position(matches_clock_pattern)?;
+    let mut windows = text.as_bytes().windows(CLOCK_PATTERN.len());
+    let start = windows.position(matches_clock_pattern)?;
     let has_two_hour_digits = start > 0 && text.as_bytes()[start - 1].is_ascii_digit();
     Some(if has_two_hour_digits {
         start - 1

@@ -100,6 +100,12 @@ fn quoted_message(line: &str) -> Option<Range<usize>> {
     Some(start..start + end)
 }
 
+/// Whether a text has only a logger's fields, and no part of a message.
+pub(super) fn is_only_prefix(text: &str) -> bool {
+    let header = scan_header(text.trim_end_matches(['[', '(']));
+    !header.is_prose && header.open_brackets == 0
+}
+
 /// What a line has before the name of its process.
 struct Header {
     /// How many brackets are open at the name.

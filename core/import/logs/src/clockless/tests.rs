@@ -673,3 +673,38 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_time_may_follow_a_long_prefix() {
+    for prefix in [
+        "DEBUG    suite:process_supervisor.py:207 cluster7/%p/stdout: ",
+        "the test runner has captured this output of the process %p for us: ",
+    ] {
+        let lines = [
+            ("n1", "2025-03-01 10:00:02.100 became candidate in term 1"),
+            ("n1", "2025-03-01 10:00:02.300 became leader in term 1"),
+            ("n2", "2025-03-01 10:00:02.050 became follower in term 0"),
+            ("n2", "2025-03-01 10:00:02.200 became follower in term 1"),
+        ];
+        let line = |(name, own)| format!("{}{own}\n", prefix.replace("%p", name));
+        let execution = execution(&lines.map(line).concat());
+        let order = Vec::from_iter(execution.events.iter().map(|event| event.line));
+        assert_eq!(order, [3, 1, 4, 2], "{prefix}");
+        assert_eq!(&*execution.events[0].text, "became follower in term 0");
+        let roles = [
+            "n2: Follower, term 0",
+            "n1: Candidate, term 1",
+            "n2: Follower, term 1",
+            "n1: Leader, term 1",
+        ];
+        assert_eq!(bands(&execution), roles);
+    }
+}
+
+#[test]
+fn a_late_time_in_a_sentence_is_part_of_the_message() {
+    let text = "n1 has renewed the lease on the directory of all users, and it now ends at 10:00:09\n\
+                n2 has renewed the lease on the directory of all groups, and it now ends at 10:00:05\n";
+    let execution = execution(text);
+    assert!(execution.events.iter().all(|event| event.time().is_none()));
+}

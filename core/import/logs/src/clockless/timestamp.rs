@@ -1,6 +1,7 @@
 //! Finds the times of lines.
 
-use super::line_prefix::container_name;
+use super::line_prefix::{container_name, is_only_prefix};
+use lightcone_base::decode::truncate_to_bytes;
 use lightcone_execution::text::{MONTHS, digits_at, find_clock, parse_time};
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -8,12 +9,18 @@ use std::ops::Range;
 /// A log with more different leading numbers than this does not start its lines with process
 /// numbers.
 const PROCESS_NUMBERS_MAX: usize = 16;
+/// A time further into a line may be part of the message, as in "the lease ends at 12:00:05".
+const EARLY_BYTES: usize = 64;
+/// Room for the prefix that a test harness or a log collector puts before a program's own line.
+const SEARCHED_BYTES: usize = 256;
 
 /// Finds the timestamps of one log.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct TimestampFinder {
     /// Whether the number that starts a line is a time. It could also be a process.
     starts_with_time: bool,
+    /// Whether most lines have a late time with a message after it.
+    has_late_times: bool,
 }
 
 impl TimestampFinder {
@@ -33,20 +40,32 @@ impl TimestampFinder {
             5 * decreases < numbers.len() && 3 * distinct > 2 * numbers.len() && numbers.len() > 3;
         let are_formatted = numbers.iter().all(|number| is_formatted_as_time(number));
         let starts_with_time = are_formatted || counts_up || distinct > PROCESS_NUMBERS_MAX;
-        TimestampFinder { starts_with_time }
+
+        let has_late_time = |line: &&&str| {
+            find_time_of_day(line).is_some_and(|(time, is_early)| {
+                !is_early && line[time.end..].contains(char::is_alphabetic)
+            })
+        };
+        TimestampFinder {
+            starts_with_time,
+            has_late_times: 2 * sample.iter().filter(has_late_time).count() > sample.len(),
+        }
     }
 
     pub(crate) fn find(self, line: &str) -> Option<Range<usize>> {
         let start = container_name(line)
             .and_then(|_| line.find('|'))
             .map_or(0, |bar| bar + 1);
-        if let Some(time) = find_time_of_day(&line[start..]) {
-            return Some(start + time.start..start + time.end);
-        }
-        if self.starts_with_time {
-            leading_number(line)
+        let own = &line[start..];
+        let number = leading_number(line).filter(|_| self.starts_with_time);
+        let Some((time, is_early)) = find_time_of_day(own) else {
+            return number;
+        };
+        let follows_prefix = || self.has_late_times || is_only_prefix(&own[..time.start]);
+        if is_early || (number.is_none() && follows_prefix()) {
+            Some(start + time.start..start + time.end)
         } else {
-            None
+            number
         }
     }
 }
@@ -99,10 +118,14 @@ fn zone_and_year_length(text: &str) -> Option<usize> {
     (is_zone && is_year).then_some(text.len() - year.len() + 4)
 }
 
-/// A time of day with its date, fraction and time zone, such as `2024-12-24T18:30:00.125+01:00`.
-fn find_time_of_day(line: &str) -> Option<Range<usize>> {
-    let clock = find_clock(line)?;
-    Some(date_start(line, clock)..time_end(line, clock))
+/// A time of day with its date, fraction and time zone, such as `2024-12-24T18:30:00.125+01:00`, and
+/// whether it is early in the line.
+fn find_time_of_day(line: &str) -> Option<(Range<usize>, bool)> {
+    let clock = find_clock(truncate_to_bytes(line, SEARCHED_BYTES))?;
+    Some((
+        date_start(line, clock)..time_end(line, clock),
+        clock < EARLY_BYTES,
+    ))
 }
 
 /// Where the timestamp ends whose hours start at `clock`.
