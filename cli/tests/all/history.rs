@@ -364,3 +364,33 @@ fn a_causal_failure_lists_no_order_of_operations() {
         "{text}"
     );
 }
+
+#[test]
+fn a_key_cannot_be_taken_for_a_process() {
+    let operation = |f, key, argument, result| {
+        let event = |kind, value| {
+            format!("{{:process 0, :type :{kind}, :f :{f}, :key {key}, :value {value}}}\n")
+        };
+        event("invoke", argument) + &event("ok", result)
+    };
+    let text = operation("put", 0, "5", "5")
+        + &operation("put", 1, "6", "6")
+        + &operation("get", 1, "nil", "7");
+    let figure = temp_file("numeric-keys.svg", "");
+    let output = lightcone(&[
+        "history",
+        &temp_file("numeric-keys.edn", &text),
+        "-o",
+        &figure,
+    ]);
+    assert!(
+        stdout(&output).contains("prefix for key 1:"),
+        "{}",
+        stdout(&output)
+    );
+    let svg = std::fs::read_to_string(figure).unwrap();
+    assert!(
+        svg.contains(">key 1 fails the check<") && svg.contains(">key 0<"),
+        "{svg}"
+    );
+}

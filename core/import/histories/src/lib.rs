@@ -33,7 +33,7 @@ pub use parse::{
     LineError, is_history, parse_history, parse_maelstrom_history, parse_with_best_model,
 };
 pub use report::{
-    describe_operation, format_report, format_summary, format_verdict, operation_label,
+    describe_operation, format_report, format_summary, format_verdict, name_part, operation_label,
 };
 pub use verdict::{CheckResult, Consistency, STATES_DEFAULT, SearchLimits, Verdict};
 pub use workloads::TestVerdict;

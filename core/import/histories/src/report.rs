@@ -28,6 +28,18 @@ pub fn format_verdict(result: &CheckResult) -> String {
     }
 }
 
+/// The object that a result is about, such as "key 1" or "lock door". Without its noun, a key could
+/// be taken for a process. `None` if the history was not split.
+pub fn name_part(history: &History, result: &CheckResult) -> Option<String> {
+    let key = result.part.as_ref()?;
+    let noun = match history.operations[*result.operations.first()?].call {
+        Call::Enqueue(_) | Call::Dequeue(_) => "queue",
+        Call::Acquire(..) | Call::Release(..) | Call::NotHeld | Call::Expire(_) => "lock",
+        _ => "key",
+    };
+    Some(format!("{noun} {key}"))
+}
+
 /// A short label for charts, without the process.
 pub fn operation_label(operation: &Operation) -> String {
     operation.to_string()
@@ -120,8 +132,8 @@ fn format_violation(history: &History, result: &CheckResult) -> String {
             })
             .collect();
     }
-    let scope = match (&result.part, &result.process) {
-        (Some(key), _) => format!(" for {key}"),
+    let scope = match (name_part(history, result), &result.process) {
+        (Some(part), _) => format!(" for {part}"),
         (_, Some(process)) => format!(" as seen by {process}"),
         _ => String::new(),
     };

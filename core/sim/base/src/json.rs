@@ -161,6 +161,10 @@ impl<'a> JsonValue<'a> {
         self.raw.starts_with('{')
     }
 
+    pub fn is_list(&self) -> bool {
+        self.raw.starts_with('[')
+    }
+
     /// Reads an object, rejecting duplicate keys.
     pub fn object(&self) -> Result<ObjectReader<'a>, InputError> {
         if !self.is_object() {
@@ -188,7 +192,7 @@ impl<'a> JsonValue<'a> {
 
     /// Reads an array.
     pub fn list(&self) -> Result<Vec<JsonValue<'a>>, InputError> {
-        if !self.raw.starts_with('[') {
+        if !self.is_list() {
             return self.type_error("a list");
         }
         match serde_json::from_str::<Vec<&RawValue>>(self.raw) {

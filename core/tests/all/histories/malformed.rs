@@ -1,7 +1,9 @@
 //! Malformed histories produce a one-sentence error with a line number, never a panic.
 
 use crate::common::{TestRng, scaled_cases};
-use lightcone_core::consistency::{Consistency, Model, SearchLimits, check_history, parse_history};
+use lightcone_core::consistency::{
+    Consistency, Model, SearchLimits, Verdict, check_history, parse_history,
+};
 
 const EDN_HISTORY: &str = "; a comment\n{:process 0, :type :invoke, :f :write, :value 3, :time 120}\n\
     {:process 1, :type :invoke, :f :cas, :value [3 4]}\n#jepsen.history.Op{:process 0, :type :ok, :f :write, :value 3}\n\
@@ -199,4 +201,39 @@ fn parse_errors_give_the_right_line_and_message() {
             .what
             .contains("nested")
     );
+}
+
+#[test]
+fn a_json_value_may_be_long_but_not_deep() {
+    let record = |kind: &str, f: &str, value: &str| {
+        format!(r#"{{"process":0,"type":"{kind}","f":"{f}","value":{value}}}"#) + "\n"
+    };
+    // Together, the items are longer than a payload may be.
+    let items = Vec::from_iter((0..200).map(|number| format!("\"{number:01000}\"")));
+    let verdict = |read: &[String]| {
+        let adds = items
+            .iter()
+            .map(|item| record("invoke", "add", item) + &record("ok", "add", item));
+        let text = String::from_iter(adds)
+            + &record("invoke", "read", "null")
+            + &record("ok", "read", &format!("[{}]", read.join(",")));
+        let history = parse_history(&text, Model::GSet).unwrap();
+        let result = check_history(
+            &history,
+            Model::GSet,
+            Consistency::SetFull,
+            SearchLimits::default(),
+        );
+        result.unwrap().verdict
+    };
+    assert_eq!(verdict(&items), Verdict::Yes);
+    assert_eq!(verdict(&items[1..]), Verdict::No);
+
+    let deep = record(
+        "invoke",
+        "write",
+        &("[".repeat(100_000) + &"]".repeat(100_000)),
+    );
+    let error = parse_history(&deep, Model::Register).expect_err("too deep");
+    assert!(error.what.contains("nested more than 64"), "{}", error.what);
 }

@@ -17,7 +17,9 @@ use crate::scene::{Point, Rect, Scene};
 use axis::HistoryAxis;
 use draw::Window;
 use lightcone_base::json::millis_text;
-use lightcone_consistency::{CheckResult, Consistency, History, Verdict, operation_label};
+use lightcone_consistency::{
+    CheckResult, Consistency, History, Verdict, name_part, operation_label,
+};
 use rows::{assign_rows, shares_rows};
 use std::collections::BTreeSet;
 pub use visible_range::trim_judgements;
@@ -142,7 +144,7 @@ impl HistoryGeometry {
         let mut first_bar = 0;
         for judgement in judgements {
             if has_headings {
-                geometry.add_heading(judgement);
+                geometry.add_heading(history, judgement);
             }
             geometry.add_rows(history, judgement, first_bar, &axis);
             first_bar += judgement.operations.len();
@@ -157,8 +159,8 @@ impl HistoryGeometry {
     }
 
     /// Adds a line with a judgement's key at the bottom of the chart.
-    fn add_heading(&mut self, judgement: &CheckResult) {
-        let key = judgement.part.as_deref().unwrap_or("no key");
+    fn add_heading(&mut self, history: &History, judgement: &CheckResult) {
+        let key = name_part(history, judgement).unwrap_or_else(|| "no key".into());
         let verdict = match judgement.verdict {
             Verdict::Yes => "",
             Verdict::No => " fails the check",

@@ -29,8 +29,15 @@ impl RawValue {
     }
 
     pub(super) fn from_json(doc: &JsonValue<'_>) -> Result<RawValue, InputError> {
-        // Checks the depth, too.
-        let payload = doc.payload()?;
+        RawValue::from_json_at(doc, 0)
+    }
+
+    /// A value may have any length, because a read of a set returns all its items.
+    fn from_json_at(doc: &JsonValue<'_>, depth: usize) -> Result<RawValue, InputError> {
+        if depth > DEPTH_MAX {
+            let problem = format!("this value is nested more than {DEPTH_MAX} levels deep");
+            return Err(InputError::new("$", problem));
+        }
         if doc.is_null() {
             return Ok(RawValue::Nil);
         }
@@ -42,19 +49,19 @@ impl RawValue {
             let mut pairs = Vec::new();
             for key in object.keys() {
                 let value = object.need(&key)?;
-                pairs.push((key, RawValue::from_json(&value)?));
+                pairs.push((key, RawValue::from_json_at(&value, depth + 1)?));
             }
             return Ok(RawValue::Map(pairs));
         }
-        if payload.json().starts_with('[') {
+        if doc.is_list() {
             return doc
                 .list()?
                 .iter()
-                .map(RawValue::from_json)
+                .map(|item| RawValue::from_json_at(item, depth + 1))
                 .collect::<Result<_, _>>()
                 .map(RawValue::List);
         }
-        Ok(RawValue::Literal(payload.json().into()))
+        Ok(RawValue::Literal(doc.payload()?.json().into()))
     }
 
     /// A field of a map.
