@@ -71,7 +71,7 @@ pub(crate) fn report_author(work: &WorkStore) -> Option<String> {
 }
 
 /// Migration 3: the title, caption and questions for a run, as JSON.
-fn report_input(work: &WorkStore, origin: &str) -> Option<String> {
+pub(crate) fn report_input(work: &WorkStore, origin: &str) -> Option<String> {
     note(work, &format!("lightcone.report.{origin}")).map(|note| note.body())
 }
 

@@ -1,5 +1,6 @@
-//! The report dialog: the paragraphs and the figures in a list, beside the pages.
+//! The report dialog: a form with the paragraphs and the figures, beside the pages.
 
+mod blocks;
 mod questions;
 
 use super::{
@@ -7,31 +8,24 @@ use super::{
     text_input_field,
 };
 use crate::platform;
-use crate::ui::controls::{TextField, send, send_once};
+use crate::ui::controls::{send, send_once};
+use blocks::{BlockList, FocusRequest};
 use gloo_timers::callback::Timeout;
 use lightcone_base::format::file_stem_of;
 use lightcone_diagram::scene::theme::Theme;
 use lightcone_exercises::report::Appendix;
 use lightcone_model::Model;
-use lightcone_model::features::documents::report::{
-    Block, BlockId, Figure, ReportEdit, ReportEditor,
-};
+use lightcone_model::features::documents::report::{ReportEdit, ReportEditor};
 use lightcone_model::features::export::ExportCommand;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::platform::FigureFile;
 use lightcone_model::persistence::work::Version;
-use lightcone_trace::RecordId;
-use questions::Questions;
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 use std::rc::Rc;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 const ADDING_HINT: &str = "To add a figure, press Add to report under a run’s Export…, or below a chart of \
                            Tools → Experiment.";
-const PARAGRAPH_HINT: &str = "Your text, in Markdown. “Figure 1” stays with its figure.";
 const APPENDICES: [(Appendix, &str); 3] = [
     (Appendix::None, "None"),
     (Appendix::Scripts, "The figures’ scripts"),
@@ -56,8 +50,6 @@ impl PartialEq for ReportProps {
 
 pub(crate) enum Msg {
     Edit(ReportEdit),
-    /// Selects the first (0) or the second (1) event of a figure's next question.
-    PickEvent(BlockId, (usize, RecordId)),
     Write(Output),
     Failed(String),
 }
@@ -69,13 +61,8 @@ pub(crate) enum Output {
 }
 
 pub(crate) struct ReportDialog {
-    list: NodeRef,
-    /// The events that the user has chosen in the lists.
-    picked: BTreeMap<BlockId, [Option<RecordId>; 2]>,
-    /// What gets the focus in the latest block after the next render, as a selector.
-    next_focus: Option<&'static str>,
-    /// The block that the list has scrolled to.
-    listed: Option<BlockId>,
+    /// The last request to focus something in the latest block.
+    focus: FocusRequest,
     preview: Html,
     /// The revision that the preview shows, or is about to.
     previewed: Option<Version>,
@@ -128,118 +115,6 @@ impl ReportDialog {
         }
         Ok(())
     }
-
-    fn find(&self, block: BlockId, selector: &str) -> Option<HtmlElement> {
-        let selector = format!("[data-block='{block}'] {selector}");
-        self.list
-            .cast::<Element>()?
-            .query_selector(&selector)
-            .ok()??
-            .dyn_into()
-            .ok()
-    }
-
-    fn render_blocks(&self, ctx: &Context<Self>, editor: &ReportEditor) -> Html {
-        let (mut paragraphs, mut figures) = (0, 0);
-        let items = editor.draft.blocks.iter().map(|block| {
-            let (noun, count) = match block.figure {
-                Some(_) => ("Figure", &mut figures),
-                None => ("Paragraph", &mut paragraphs),
-            };
-            *count += 1;
-            self.render_block(ctx, editor, block, &format!("{noun} {count}"))
-        });
-        html! {
-            <ol class="report-blocks" aria-label="Paragraphs and figures" ref={&self.list}>{ for items }</ol>
-        }
-    }
-
-    /// A paragraph or a figure, with the buttons that move and remove it.
-    fn render_block(
-        &self,
-        ctx: &Context<Self>,
-        editor: &ReportEditor,
-        block: &Block,
-        name: &str,
-    ) -> Html {
-        let id = block.id;
-        let on_edit = ctx.link().callback(Msg::Edit);
-        let blocks = &editor.draft.blocks;
-        let is_at = |end: Option<&Block>| end.is_some_and(|end| end.id == id);
-        let icon = |sign: &str,
-                    class: &'static str,
-                    label: String,
-                    edit: ReportEdit,
-                    disabled: bool| {
-            let onclick = send_once(&on_edit, edit);
-            html! {
-                <button class={classes!("plain", class)} aria-label={label} {disabled} {onclick}>{ sign }</button>
-            }
-        };
-        let (field, placeholder) = match block.figure {
-            Some(_) => (format!("Caption of {name}"), "What the figure shows"),
-            None => (name.into(), PARAGRAPH_HINT),
-        };
-        html! {
-            <li key={id} data-block={id.to_string()}>
-                <button
-                    class="link"
-                    aria-label={format!("Add a paragraph before {name}")}
-                    onclick={send_once(&on_edit, ReportEdit::AddParagraph(Some(id)))}
-                >
-                    { "+ Paragraph" }
-                </button>
-                <div class="report-block">
-                    <header>
-                        <b>{ name }</b>
-                        if editor.outdated.contains(&id) {
-                            <button
-                                title="Its run has changed. This draws the figure again."
-                                aria-label={format!("Update {name}")}
-                                onclick={send(&ctx.props().on_command, Command::UpdateFigure(id))}
-                            >
-                                { "Update" }
-                            </button>
-                        }
-                        { icon("↑", "up", format!("Move {name} up"), ReportEdit::MoveUp(id), is_at(blocks.first())) }
-                        { icon("↓", "down", format!("Move {name} down"), ReportEdit::MoveDown(id), is_at(blocks.last())) }
-                        { icon("×", "", format!("Remove {name}"), ReportEdit::Remove(id), false) }
-                    </header>
-                    <TextField
-                        name={field}
-                        rows=4
-                        value={editor.text_of(block)}
-                        {placeholder}
-                        is_prose=true
-                        on_input={on_edit.reform(move |text| ReportEdit::Text(id, text))}
-                    />
-                    { block.figure.as_ref().and_then(|figure| self.render_questions(ctx, editor, id, figure)) }
-                </div>
-            </li>
-        }
-    }
-
-    fn render_questions(
-        &self,
-        ctx: &Context<Self>,
-        editor: &ReportEditor,
-        block: BlockId,
-        figure: &Figure,
-    ) -> Option<Html> {
-        let (run, drawn) = editor.drawn_run(figure)?;
-        let session = ctx.props().model.get();
-        let questions = Questions {
-            block,
-            run,
-            drawn: &drawn,
-            asked: &figure.questions,
-            session: figure.shows_run_of(&session).then_some(&session),
-            picked: self.picked.get(&block).copied().unwrap_or_default(),
-            on_pick: ctx.link().callback(move |pick| Msg::PickEvent(block, pick)),
-            on_edit: &ctx.link().callback(Msg::Edit),
-        };
-        Some(questions.render())
-    }
 }
 
 impl Component for ReportDialog {
@@ -249,10 +124,7 @@ impl Component for ReportDialog {
     fn create(ctx: &Context<Self>) -> Self {
         ctx.link().send_message(Msg::Write(Output::Preview));
         ReportDialog {
-            list: NodeRef::default(),
-            picked: BTreeMap::new(),
-            next_focus: None,
-            listed: None,
+            focus: FocusRequest::default(),
             preview: Html::default(),
             previewed: None,
             shown_position: None,
@@ -265,23 +137,14 @@ impl Component for ReportDialog {
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
         match msg {
             Msg::Edit(edit) => {
-                // An element loses the focus when it is moved.
-                self.next_focus = match edit {
-                    ReportEdit::AddParagraph(_) => Some("textarea"),
-                    ReportEdit::MoveUp(_) => Some(".up"),
-                    ReportEdit::MoveDown(_) => Some(".down"),
-                    _ => None,
-                };
+                self.focus = self.focus.after(&edit);
                 let mut editor = ctx.props().editor.borrow_mut();
                 editor.apply(edit);
-                (self.previewed, self.listed) = (editor.version(), editor.latest);
+                self.previewed = editor.version();
                 let link = ctx.link().clone();
                 self.preview_timer = Some(Timeout::new(PREVIEW_DEBOUNCE_MS, move || {
                     link.send_message(Msg::Write(Output::Preview))
                 }));
-            }
-            Msg::PickEvent(block, (side, event)) => {
-                self.picked.entry(block).or_default()[side] = Some(event)
             }
             Msg::Write(output) => self.error = self.write(ctx, output).err(),
             Msg::Failed(error) => self.error = Some(error),
@@ -295,28 +158,6 @@ impl Component for ReportDialog {
             ctx.link().send_message(Msg::Write(Output::Preview));
         }
         true
-    }
-
-    fn rendered(&mut self, ctx: &Context<Self>, _is_first: bool) {
-        let Some(latest) = ctx.props().editor.borrow().latest else {
-            return;
-        };
-        if let Some(element) = self
-            .next_focus
-            .take()
-            .and_then(|selector| self.find(latest, selector))
-        {
-            let _ = element.focus();
-        }
-        // A new figure is at the end of the list. Nothing scrolls before the dialog is shown.
-        if self.listed != Some(latest)
-            && let Some(block) = self
-                .find(latest, ".report-block")
-                .filter(|block| block.offset_height() > 0)
-        {
-            self.listed = Some(latest);
-            block.scroll_into_view_with_bool(false);
-        }
     }
 
     fn view(&self, ctx: &Context<Self>) -> Html {
@@ -354,7 +195,13 @@ impl Component for ReportDialog {
             >
                 { text_input_field("Title", &draft.title, editor.title(), &on_edit.reform(ReportEdit::Title)) }
                 { text_input_field("Your name", &draft.name, "", &on_edit.reform(ReportEdit::Name)) }
-                { self.render_blocks(ctx, &editor) }
+                <BlockList
+                    editor={ctx.props().editor.clone()}
+                    model={ctx.props().model.clone()}
+                    focus={self.focus}
+                    on_edit={&on_edit}
+                    {on_command}
+                />
                 <div class="document-row">
                     { button("Add paragraph", false, send_once(&on_edit, ReportEdit::AddParagraph(None))) }
                     if ctx.props().shows_run {

@@ -7,6 +7,7 @@ mod draft;
 mod editor;
 mod figure;
 mod handlers;
+mod migrations;
 mod origin;
 mod picture;
 mod prose;
@@ -14,11 +15,8 @@ mod run;
 
 pub use draft::{Block, BlockId, Draft};
 pub use editor::{ReportEdit, ReportEditor};
-pub(crate) use figure::Content;
 pub use figure::Figure;
 pub(crate) use handlers::{
     add_experiment, add_figure_of_run, add_open_run, add_picture, load, show_dialog, update_figure,
 };
-pub(crate) use origin::Origin;
 pub use picture::SavedPicture;
-pub(crate) use run::SystemMoment;

@@ -36,7 +36,7 @@ const CHIP_LATE: f32 = 0.85;
 const CHIP_LIFTS: [(f32, f32, u8); 4] = [
     (0.0, 0.0, 24),
     (0.4, 20.0, 12),
-    (0.7, 22.0, 9),
+    (0.7, 26.0, 6),
     (1.0, 40.0, 6),
 ];
 /// The price of chips that hang from their event, just above or below it.

@@ -26,7 +26,7 @@ pub struct Draft {
 }
 
 impl Draft {
-    pub(crate) fn new(name: String) -> Draft {
+    pub(super) fn new(name: String) -> Draft {
         Draft {
             title: String::new(),
             name,
@@ -71,11 +71,11 @@ impl Draft {
         id
     }
 
-    pub(crate) fn push_paragraph(&mut self, markdown: String) {
+    pub(super) fn push_paragraph(&mut self, markdown: String) {
         self.insert(self.blocks.len(), Some(Prose::unbound(markdown)), None);
     }
 
-    pub(crate) fn push_figure(&mut self, figure: Figure) {
+    pub(super) fn push_figure(&mut self, figure: Figure) {
         self.insert(self.blocks.len(), None, Some(figure));
     }
 

@@ -1,5 +1,6 @@
 //! Changes and saves a report, which another tab may be changing too.
 
+use super::migrations::from_sections;
 use super::prose::Prose;
 use super::{Block, BlockId, Draft, Figure};
 use crate::page::platform::Platform;
@@ -308,8 +309,5 @@ impl ReportEditor {
 fn read_draft(item: &Item) -> Option<(Version, Draft)> {
     let json = item.body();
     let draft = serde_json::from_str(&json).ok();
-    Some((
-        item.version,
-        draft.or_else(|| migrations::reports::from_sections(&json))?,
-    ))
+    Some((item.version, draft.or_else(|| from_sections(&json))?))
 }

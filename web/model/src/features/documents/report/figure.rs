@@ -1,7 +1,8 @@
 //! What a report stores of a figure. These names are stored too.
 
+use super::SavedPicture;
+use super::origin::Origin;
 use super::run::{SavedRun, SystemMoment};
-use super::{Origin, SavedPicture};
 use crate::features::export::{Recipe, short_link};
 use crate::page::platform::Platform;
 use crate::persistence::migrations::reports::{is_private, is_private_link};
@@ -23,7 +24,7 @@ const EXPERIMENT_HAS_NO_LINK: &str =
     "This experiment is too long for a link, or has its own program.";
 
 #[derive(Serialize, Deserialize)]
-pub(crate) enum Content {
+pub(super) enum Content {
     /// With its tables.
     Run(Rc<SavedRun>),
     Experiment(Rc<Results>),
@@ -36,21 +37,21 @@ pub(crate) enum Content {
 
 #[derive(Serialize, Deserialize)]
 pub struct Figure {
-    pub(crate) content: Content,
+    pub(super) content: Content,
     /// About the events of a whole run.
     pub questions: Vec<[String; 2]>,
     /// Only the reports of released versions have this choice.
     pub visible_only: bool,
-    pub(crate) link_fragment: Option<String>,
+    pub(super) link_fragment: Option<String>,
     script: String,
     /// `None` unless it can be drawn again from a run.
-    pub(crate) origin: Option<Origin>,
+    pub(super) origin: Option<Origin>,
     /// `None` for a whole run.
     pub(super) recipe: Option<Recipe>,
 }
 
 impl Figure {
-    pub(crate) fn new(content: Content, link_fragment: Option<String>) -> Figure {
+    pub(super) fn new(content: Content, link_fragment: Option<String>) -> Figure {
         Figure {
             content,
             questions: Vec::new(),

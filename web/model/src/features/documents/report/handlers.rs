@@ -1,10 +1,10 @@
 //! Opens the report, and gives it figures of what the page shows.
 
-use super::{BlockId, Content, Draft, Figure, ReportEditor, SavedPicture};
+use super::figure::Content;
+use super::{BlockId, Draft, Figure, ReportEditor, SavedPicture, migrations};
 use crate::features::export::Recipe;
 use crate::page::command::Command;
 use crate::page::{Message, Page};
-use crate::persistence::migrations;
 use crate::persistence::work::{Item, Kind};
 use lightcone_script::experiment::Results;
 use lightcone_split::split_point;
@@ -66,7 +66,7 @@ pub(crate) fn add_open_run(page: &mut Page) {
     let editor = editor_of(page);
     match figure_of_open_run(page, None) {
         Ok(figure) => editor.borrow_mut().add(figure, |draft, figure| {
-            migrations::reports::add_run(draft, figure, &page.work, &page.store.read());
+            migrations::add_run(draft, figure, &page.work, &page.store.read());
         }),
         Err(problem) => return page.notices.error(problem),
     }

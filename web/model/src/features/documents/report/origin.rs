@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 /// These names are stored.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-pub(crate) struct Origin {
+pub(super) struct Origin {
     /// The id of the run's item, and its branch. An example or a link has none until the user changes it.
     work: Option<(u64, BranchId)>,
     /// Of the run as the figure shows it.
@@ -28,7 +28,7 @@ impl Origin {
         }
     }
 
-    pub(crate) fn of_unsaved(fingerprint: u64) -> Origin {
+    pub(super) fn of_unsaved(fingerprint: u64) -> Origin {
         Origin {
             work: None,
             fingerprint,

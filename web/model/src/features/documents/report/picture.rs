@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct SavedPicture {
     /// The caption that it comes with.
-    pub(crate) heading: String,
+    pub(super) heading: String,
     /// Only a released version has stored several.
     pages: Vec<SavedPage>,
     /// The scenario that a file of this picture would contain.

@@ -25,7 +25,7 @@ const RECORDS_AHEAD: u32 = 20_000;
 
 /// When a figure of a released version shows the system. These names are stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) enum SystemMoment {
+pub(super) enum SystemMoment {
     Start,
     End,
 }
@@ -53,10 +53,10 @@ impl SystemMoment {
 }
 
 #[derive(Serialize, Deserialize)]
-pub(crate) struct SavedRun {
+pub(super) struct SavedRun {
     scenario: String,
-    pub(crate) fingerprint: u64,
-    pub(crate) title: String,
+    pub(super) fingerprint: u64,
+    pub(super) title: String,
     pub(super) is_program: bool,
     records: u32,
     /// The view settings, by their names in a link.
@@ -90,7 +90,7 @@ struct SavedLanes {
 type FigureKey = (bool, Vec<[String; 2]>);
 
 impl SavedRun {
-    pub(crate) fn of(s: &Session) -> SavedRun {
+    pub(super) fn of(s: &Session) -> SavedRun {
         let mut run = s.run().fork();
         run.seek(run.trace().len());
         if run.now_us() <= run.scenario().until_us {
