@@ -60,7 +60,7 @@ test('a report answers questions, survives a reload and is saved with its link',
   await button(dialog, 'Move Figure 2 up').click();
   await expect(button(dialog, 'Move Figure 1 up')).toBeFocused();
   await expect(dialog.getByRole('textbox', { name: 'Paragraph 1' })).toHaveValue('Figure 1 has an **election**.');
-  await expect(preview).toContainText(/Figure 1\.Five servers elect a leader.*Figure 2\.The textbook example/s);
+  await expect(preview).toContainText(/Figure 1\.\s*First election.*Figure 2\.\s*The textbook example/s);
 });
 
 test('a class gets a sheet each and one key from typed names, CSV or a workbook, and a wrong file loses nothing', async ({ page }) => {

@@ -221,7 +221,7 @@ fn a_chart_has_logarithmic_axes_every_name_and_its_caveats() {
         ),
         (
             "causal-kv\nvary network.loss 0 1\nmeasure latency\nclient1 put x 1",
-            &["* 100 %: no value."],
+            &["* Loss 100 %: no value."],
         ),
         (
             "raft-lock\nvary election_ms 150-160 150-175 150-200 150-250 150-300\nmeasure time-without-leader\ncrash leader\nwait 20",

@@ -7,6 +7,7 @@ use lightcone_base::format::{format_amount, shorten};
 use lightcone_diagram::FigurePreset;
 use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{Point, Rect, Scene, Shape};
+use lightcone_protocol::episodes::join_with_and;
 use lightcone_script::experiment::{ChartKind, Distribution, Factor, Results};
 use std::collections::BTreeSet;
 
@@ -18,12 +19,14 @@ const HOTSPOT_PX: f32 = 10.0;
 const LABEL_ROW_PX: f32 = 16.0;
 /// More footnotes would leave too little room for the chart.
 const FOOTNOTES_MAX: usize = 8;
+const FOOTNOTE_CHARS_MAX: usize = 80;
 /// The width of the words at a point.
 const SHORTFALL_WIDTH: f32 = 76.0;
 const LABEL_CHARS_MAX: usize = 24;
 /// 100 %, in thousandths.
 const ALL_RUNS: u64 = 100_000;
-/// A point that counts less than this share of its runs or its requests cannot be compared with the others.
+/// A point cannot be compared with the others if it has less than this share of its runs, or of the requests that
+/// the best one counts.
 const COMPARABLE_PERCENT_MIN: u64 = 90;
 const SPREAD_PERCENTILES: [usize; 2] = [5, 95];
 
@@ -225,13 +228,26 @@ impl Plot<'_> {
 
     /// Lists the groups that lack runs or requests, or have bounds, whose points have an asterisk.
     fn footnote(&self) -> Drawing {
-        let mut notes = Vec::new();
-        for group in 0..self.results.group_count() {
-            if let Some(caveat) = caveat(&self.results.distribution(self.measure, group)) {
-                let note = format!("{}: {caveat}.", self.results.labels(group).join(", "));
-                notes.push(note.trim_start_matches(": ").to_string());
+        let results = self.results;
+        let mut kinds: Vec<(String, Vec<String>)> = Vec::new();
+        for group in 0..results.group_count() {
+            let Some(caveat) = caveat(&results.distribution(self.measure, group)) else {
+                continue;
+            };
+            let label = results.labels(group).join(" with ");
+            match kinds.iter_mut().find(|(known, _)| *known == caveat) {
+                Some((_, labels)) => labels.push(label),
+                None => kinds.push((caveat, vec![label])),
             }
         }
+        let note = |(caveat, labels): (String, Vec<String>)| match results.factors.first() {
+            Some(factor) if labels.len() < results.group_count() => {
+                let labels = shorten(&join_with_and(labels), FOOTNOTE_CHARS_MAX);
+                format!("{} {labels}: {caveat}.", factor.quantity.name)
+            }
+            _ => format!("Each point: {caveat}."),
+        };
+        let mut notes = Vec::from_iter(kinds.into_iter().map(note));
         if notes.len() > FOOTNOTES_MAX {
             let rest = notes.split_off(FOOTNOTES_MAX).len();
             notes.push(format!("The table has {rest} more."));
@@ -364,6 +380,13 @@ impl Plot<'_> {
         let is_numeric =
             factor.is_some_and(|factor| factor.levels.iter().all(|level| level.amount.is_some()));
         let spacing_px = if is_numeric { 0.0 } else { 14.0 };
+        let groups =
+            (0..results.group_count()).map(|group| results.distribution(self.measure, group));
+        let with_values = groups.filter(|values| !values.samples.is_empty());
+        let best_percent = with_values
+            .map(|values| values.counted_percent())
+            .max()
+            .unwrap_or(100);
         for curve in 0..curve_count {
             let ink = line_ink(curve);
             let curves_from_middle = curve as f32 - (curve_count - 1) as f32 / 2.0;
@@ -373,7 +396,7 @@ impl Plot<'_> {
             for (level, (place, _)) in x.ticks.iter().enumerate() {
                 let values = results.distribution(self.measure, level * curve_count + curve);
                 let median = self.draw_spread(&values, place + shift, scale, ink);
-                let shortfall = shortfall(&values);
+                let shortfall = shortfall(&values, best_percent);
                 if let Some(words) = &shortfall {
                     // Words at the points of several curves would cover each other, so the footnote has them.
                     let words = if curve_count == 1 { words } else { "" };
@@ -402,6 +425,9 @@ impl Plot<'_> {
         for side in [-4.0, 4.0] {
             self.drawing
                 .line((x - 4.0, y - side), (x + 4.0, y + side), 1.6, ink);
+        }
+        if median.is_none() {
+            self.drawing.text((x + 5.0, y - 2.0), "*", TITLE_FONT);
         }
         // The words stay inside the chart, and clear of the asterisk.
         let font = Font::SMALL.in_ink(ColourRole::Bad).centred().with_halo();
@@ -451,20 +477,23 @@ impl Plot<'_> {
     }
 }
 
-/// What a group's point lacks, if that is too much to compare it with the others.
-fn shortfall(values: &Distribution) -> Option<String> {
-    let share = |(part, whole): (u64, u64), noun: &str| {
-        (100 * part < COMPARABLE_PERCENT_MIN * whole)
-            .then(|| format!("only {} % of the {noun}", 100 * part / whole))
-    };
+/// What a group's point lacks, if that is too much to compare it with the others. `best_percent` is the
+/// largest share of its requests that any point counts.
+fn shortfall(values: &Distribution, best_percent: u64) -> Option<String> {
     if values.samples.is_empty() {
         return (values.run_count > 0).then(|| "no value".into());
     }
-    let of_runs = share(
-        (values.samples.len() as u64, values.run_count as u64),
-        "runs",
-    );
-    of_runs.or_else(|| share(values.counted_requests?, "requests"))
+    let of_runs = (100 * values.samples.len() / values.run_count) as u64;
+    let shares = [
+        (of_runs, 100, "runs"),
+        (values.counted_percent(), best_percent, "requests"),
+    ];
+    let mut short = shares
+        .into_iter()
+        .filter(|(own, best, _)| 100 * own < COMPARABLE_PERCENT_MIN * best);
+    short
+        .next()
+        .map(|(own, _, noun)| format!("only {own} % of the {noun}"))
 }
 
 /// A warning if some of a group's runs have no value, only a bound on it, or leave out requests.

@@ -181,9 +181,20 @@ fn a_point_without_a_value_or_with_few_requests_is_marked_and_not_joined() {
     );
     assert_eq!(
         (words.matches("no value").count(), joined),
-        (4, 2),
+        (3, 2),
         "{words}"
     );
+    assert_contains(&words, "* Servers 1 and 2: no value.");
+
+    // The second client waits in every run, so the points can be compared.
+    let (words, joined) = chart(
+        "lab raft-lock\nvary servers 1 3 5\nmeasure latency\nclient_A acquire a\nclient_B acquire a",
+    );
+    assert_contains(
+        &words,
+        "* Each point: counts only the 1 of 2 requests that succeed.",
+    );
+    assert_eq!(joined, 3);
 
     // The requests at the crashed process get no answer.
     let (words, joined) = chart(

@@ -116,6 +116,14 @@ pub struct Distribution {
 }
 
 impl Distribution {
+    /// The share of the requests that the samples count.
+    pub fn counted_percent(&self) -> u64 {
+        let percent = self
+            .counted_requests
+            .and_then(|(counted, all)| (100 * counted).checked_div(all));
+        percent.unwrap_or(100)
+    }
+
     /// Whether a percentile with this value could change if the runs went on.
     pub fn is_bound(&self, value: u64) -> bool {
         self.lowest_bound.is_some_and(|lowest| lowest <= value)

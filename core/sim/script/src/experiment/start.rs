@@ -35,10 +35,17 @@ enum Promise {
 impl Promise {
     fn of(outcomes: &[Outcome], measure: usize) -> Promise {
         let value = |outcome: &Outcome| *outcome.values.get(measure)?;
+        // A client that still waits for a lock is missing from every point alike.
+        let left_out = |outcome: &Outcome| {
+            outcome
+                .partial
+                .contains(&measure)
+                .then_some(outcome.unanswered + outcome.failed)
+        };
         let is_sound = |outcome: &Outcome| {
             value(outcome).is_some()
                 && !outcome.bounds.contains(&measure)
-                && !outcome.partial.contains(&measure)
+                && left_out(outcome) == left_out(&outcomes[0])
         };
         if outcomes
             .iter()
