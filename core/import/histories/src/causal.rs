@@ -8,13 +8,15 @@
 //!
 //! If several writes have the value that a read returned, all choices are tried.
 
-mod relation;
+mod order;
 
 use super::operation::{Call, History, Operation, Value};
 use super::parse::LineError;
 use super::verdict::{CheckResult, Consistency, SearchLimits, Verdict};
-use relation::TransitiveRelation;
+use order::{ChainPlace, Order};
+use std::borrow::Cow;
 use std::collections::BTreeMap;
+use std::collections::btree_map::Entry;
 use std::rc::Rc;
 
 /// A violation of causality, as seen by one process.
@@ -108,11 +110,21 @@ fn shortest_failing_prefix(
     (failing_len, contradiction_found)
 }
 
+type Key<'a> = Option<&'a str>;
+
+/// A read, with the write that it has seen. `None` is the initial value.
+type ReadsFrom = (usize, Option<usize>);
+
 /// The operations of a prefix, and which write each read may have seen.
 struct HistoryPrefix<'a> {
     operations: Vec<&'a Operation>,
     /// Each process's operations in program order, as indices into `operations`.
     processes: BTreeMap<&'a str, Vec<usize>>,
+    /// For each write. Those that a process has completed are one chain, and each other write is its own.
+    places: Vec<Option<ChainPlace>>,
+    chain_count: usize,
+    /// The writes to each key, by their chains.
+    writes: BTreeMap<Key<'a>, BTreeMap<usize, Vec<usize>>>,
     /// Each read with the writes it may have seen. `None` is the initial value.
     candidate_writes: Vec<(usize, Vec<Option<usize>>)>,
 }
@@ -125,15 +137,19 @@ fn check_prefix(
     end_position: usize,
     limits: SearchLimits,
 ) -> CausalResult {
-    // The relation needs one bit per pair, and saturation clones it. Give up if one copy would take
-    // more than a quarter of the memory limit.
-    if (history.operations.len() / 8).saturating_mul(history.operations.len()) > limits.bytes / 4 {
-        return CausalResult::LimitExceeded;
-    }
     let prefix = match HistoryPrefix::new(history, returns, end_position) {
         Ok(prefix) => prefix,
         Err(contradiction) => return CausalResult::Violated(contradiction),
     };
+
+    // Saturation keeps up to three orders at once.
+    let order_bytes = prefix
+        .operations
+        .len()
+        .saturating_mul(prefix.chain_count * size_of::<u32>());
+    if order_bytes > limits.bytes / 4 {
+        return CausalResult::LimitExceeded;
+    }
 
     // For each read, the index of its chosen write. The prefix is causal if any selection has no
     // contradiction.
@@ -188,118 +204,225 @@ impl<'a> HistoryPrefix<'a> {
                     || o.returned.is_some_and(|position| position.place <= last)
             })
             .collect();
-        let mut processes: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
-        let mut reads = Vec::new();
-        for (n, operation) in operations.iter().enumerate() {
-            processes.entry(&operation.process).or_default().push(n);
-            if let Call::Read(value) = &operation.call {
-                let writes = candidate_writes(&operations, operation, value);
-                if writes.is_empty() {
-                    let description =
-                        format!("“{operation}” returned a value that was never written");
-                    return Err(Contradiction {
-                        process: Rc::clone(&operation.process),
-                        description,
-                        call_positions: Vec::new(),
-                    });
-                }
-                reads.push((n, writes));
+        let mut prefix = HistoryPrefix {
+            processes: BTreeMap::new(),
+            places: vec![None; operations.len()],
+            chain_count: 0,
+            writes: BTreeMap::new(),
+            candidate_writes: Vec::new(),
+            operations,
+        };
+        for (n, operation) in prefix.operations.iter().enumerate() {
+            prefix
+                .processes
+                .entry(&operation.process)
+                .or_default()
+                .push(n);
+        }
+        prefix.find_candidates()?;
+        prefix.form_chains();
+        Ok(prefix)
+    }
+
+    /// Finds the writes that each read may have seen.
+    fn find_candidates(&mut self) -> Result<(), Contradiction> {
+        let mut by_value: BTreeMap<(Key<'_>, &Value), Vec<usize>> = BTreeMap::new();
+        for (n, operation) in self.operations.iter().enumerate() {
+            if let Call::Write(value) = &operation.call {
+                by_value
+                    .entry((operation.key.as_deref(), value))
+                    .or_default()
+                    .push(n);
             }
         }
-        Ok(HistoryPrefix {
-            operations,
-            processes,
-            candidate_writes: reads,
-        })
+        for (n, read) in self.operations.iter().enumerate() {
+            let Call::Read(value) = &read.call else {
+                continue;
+            };
+            // The history may identify the write.
+            let has_same_id = |write: &&usize| {
+                let ids = read
+                    .write
+                    .as_ref()
+                    .zip(self.operations[**write].write.as_ref());
+                ids.is_none_or(|(read_id, write_id)| read_id == write_id)
+            };
+            let is_initial_value =
+                *value == Value::Nil || matches!(value, Value::Text(text) if text.is_empty());
+            let mut writes =
+                Vec::from_iter((is_initial_value && read.write.is_none()).then_some(None));
+            let alike = by_value
+                .get(&(read.key.as_deref(), value))
+                .into_iter()
+                .flatten();
+            writes.extend(alike.filter(has_same_id).map(|&write| Some(write)));
+            if writes.is_empty() {
+                return Err(Contradiction {
+                    process: Rc::clone(&read.process),
+                    description: format!("“{read}” returned a value that was never written"),
+                    call_positions: Vec::new(),
+                });
+            }
+            self.candidate_writes.push((n, writes));
+        }
+        Ok(())
+    }
+
+    fn form_chains(&mut self) {
+        let mut may_be_seen = vec![false; self.operations.len()];
+        for &write in self
+            .candidate_writes
+            .iter()
+            .flat_map(|(_, writes)| writes)
+            .flatten()
+        {
+            may_be_seen[write] = true;
+        }
+        for own in self.processes.values() {
+            let mut latest_completed: Option<ChainPlace> = None;
+            for &n in own {
+                let operation = self.operations[n];
+                let is_completed = operation.returned.is_some();
+                // A write that has neither returned nor been seen precedes nothing.
+                if !matches!(operation.call, Call::Write(_)) || !(is_completed || may_be_seen[n]) {
+                    continue;
+                }
+                let mut place = latest_completed
+                    .filter(|_| is_completed)
+                    .unwrap_or(ChainPlace {
+                        chain: self.chain_count,
+                        number: 0,
+                    });
+                place.number += 1;
+                self.chain_count = self.chain_count.max(place.chain + 1);
+                if is_completed {
+                    latest_completed = Some(place);
+                }
+                self.places[n] = Some(place);
+                let chains = self.writes.entry(operation.key.as_deref()).or_default();
+                chains.entry(place.chain).or_default().push(n);
+            }
+        }
+    }
+
+    fn order(&self, predecessors: &[Vec<usize>]) -> Result<Order, Vec<usize>> {
+        Order::new(predecessors, &self.places, self.chain_count)
     }
 
     /// Finds a contradiction, assuming that each read saw its chosen write.
     fn find_contradiction(&self, selection: &[usize]) -> Option<Contradiction> {
-        let reads_from: BTreeMap<usize, Option<usize>> = self
-            .candidate_writes
-            .iter()
-            .zip(selection)
-            .map(|((read, writes), choice)| (*read, writes[*choice]))
-            .collect();
-        let mut causality = TransitiveRelation::new(self.operations.len());
-        for process_operations in self.processes.values() {
-            for (index, &n) in process_operations.iter().enumerate() {
-                // An operation that never returned may take effect after later ones of its process.
-                // Add the latest predecessor first, since it implies the earlier ones.
-                let returned = |before: &&usize| self.operations[**before].returned.is_some();
-                for &before in process_operations[..index].iter().rev().filter(returned) {
-                    causality.add(before, n);
-                }
+        let mut predecessors = vec![Vec::new(); self.operations.len()];
+        for own in self.processes.values() {
+            // An operation that never returned may take effect after later ones of its process.
+            let mut latest_completed = None;
+            for &n in own {
+                predecessors[n].extend(latest_completed);
+                latest_completed = self.operations[n].returned.map(|_| n).or(latest_completed);
             }
         }
-        for (read, write) in &reads_from {
-            if let Some(write) = write {
-                causality.add(*write, *read);
-            }
+        let mut reads: BTreeMap<&str, Vec<ReadsFrom>> = BTreeMap::new();
+        for ((read, writes), &choice) in self.candidate_writes.iter().zip(selection) {
+            predecessors[*read].extend(writes[choice]);
+            let process = &self.operations[*read].process;
+            reads
+                .entry(process)
+                .or_default()
+                .push((*read, writes[choice]));
         }
 
-        if let Some(n) = (0..self.operations.len()).find(|n| causality.precedes(*n, *n)) {
-            let operation = self.operations[n];
-            let description = format!("“{operation}” is part of a causal cycle");
-            return Some(Contradiction {
-                process: Rc::clone(&operation.process),
-                description,
-                call_positions: Vec::new(),
-            });
-        }
-        self.processes
-            .iter()
-            .find_map(|(process, process_operations)| {
-                let (read, newer) = self.saturate(&causality, process_operations, &reads_from)?;
-                let call_positions = vec![
-                    self.operations[read].invoked.place,
-                    self.operations[newer].invoked.place,
-                ];
-                Some(Contradiction {
-                    process: (*process).into(),
-                    description: self.describe_stale_read(read, newer),
-                    call_positions,
-                })
+        let causality = match self.order(&predecessors) {
+            Ok(order) => order,
+            Err(cycle) => {
+                let operation = self.operations[cycle.into_iter().min()?];
+                return Some(Contradiction {
+                    process: Rc::clone(&operation.process),
+                    description: format!("“{operation}” is part of a causal cycle"),
+                    call_positions: Vec::new(),
+                });
+            }
+        };
+        reads.iter().find_map(|(process, reads)| {
+            let (read, newer) = self.saturate(&causality, &predecessors, reads).err()?;
+            Some(Contradiction {
+                process: (*process).into(),
+                description: self.describe_stale_read(read, newer),
+                call_positions: [read, newer]
+                    .map(|n| self.operations[n].invoked.place)
+                    .into(),
             })
+        })
     }
 
-    /// Saturates the order for one process. Returns a stale read, if any, and the newer write that
-    /// it missed.
+    /// Saturates the order for the reads of one process. Each round applies the rule to all of them, and then
+    /// computes the order again.
+    ///
+    /// # Errors
+    /// With a stale read, and the newer write that it missed.
     fn saturate(
         &self,
-        causality: &TransitiveRelation,
-        process_operations: &[usize],
-        reads_from: &BTreeMap<usize, Option<usize>>,
-    ) -> Option<(usize, usize)> {
-        let mut order = causality.clone();
-        let reads: Vec<(usize, Option<usize>)> = process_operations
-            .iter()
-            .filter_map(|n| Some((*n, *reads_from.get(n)?)))
-            .collect();
+        causality: &Order,
+        predecessors: &[Vec<usize>],
+        reads: &[ReadsFrom],
+    ) -> Result<(), (usize, usize)> {
+        let mut predecessors = Cow::Borrowed(predecessors);
+        let mut order = None;
+        // For each pair of writes that the rule has ordered, the read that demands it.
+        let mut reasons: BTreeMap<(usize, usize), usize> = BTreeMap::new();
         loop {
-            let mut changed = false;
-            for (read, write) in &reads {
-                let is_other_write = |n: &usize| {
-                    let operation = self.operations[*n];
-                    Some(*n) != *write
-                        && matches!(operation.call, Call::Write(_))
-                        && operation.key == self.operations[*read].key
-                };
-                for n in order.predecessors(*read).into_iter().filter(is_other_write) {
-                    let is_stale = write.is_none_or(|write| order.precedes(write, n));
-                    if is_stale {
-                        return Some((*read, n));
-                    }
-                    if let Some(write) = write.filter(|write| !order.precedes(n, *write)) {
-                        order.add(n, write);
-                        changed = true;
+            let known = reasons.len();
+            for &(read, seen) in reads {
+                for pair in self.demands(order.as_ref().unwrap_or(causality), read, seen)? {
+                    if let Entry::Vacant(reason) = reasons.entry(pair) {
+                        reason.insert(read);
+                        predecessors.to_mut()[pair.1].push(pair.0);
                     }
                 }
             }
-            if !changed {
-                return None;
+            if reasons.len() == known {
+                return Ok(());
             }
+            // On a cycle, the latest read contradicts what the others demand.
+            let blame = |cycle: Vec<usize>| {
+                let earlier = cycle.iter().cycle().skip(1);
+                let pairs = earlier
+                    .zip(&cycle)
+                    .map(|(&earlier, &later)| (earlier, later));
+                let demanded = pairs.filter_map(|pair| Some((*reasons.get(&pair)?, pair.0)));
+                demanded.max().expect("causality alone has no cycle")
+            };
+            order = Some(self.order(&predecessors).map_err(blame)?);
         }
+    }
+
+    /// The pairs of writes that a read adds to an order, each with the earlier one first.
+    ///
+    /// # Errors
+    /// With the read, and the first newer write that it has missed.
+    fn demands(
+        &self,
+        order: &Order,
+        read: usize,
+        seen: Option<usize>,
+    ) -> Result<Vec<(usize, usize)>, (usize, usize)> {
+        let reaches = |write: usize, operation: usize| {
+            self.places[write].is_some_and(|place| order.reaches(place, operation))
+        };
+        let chains = self.writes.get(&self.operations[read].key.as_deref());
+        let mut pairs = Vec::new();
+        let mut missed: Vec<usize> = Vec::new();
+        for chain in chains.into_iter().flat_map(BTreeMap::values) {
+            let before_read = &chain[..chain.partition_point(|&write| reaches(write, read))];
+            let is_no_newer =
+                |&write: &usize| seen.is_some_and(|seen| write == seen || !reaches(seen, write));
+            missed.extend(before_read.get(before_read.partition_point(is_no_newer)));
+            // The chain's earlier writes precede its last.
+            let pair = before_read.last().copied().zip(seen);
+            pairs.extend(pair.filter(|&(write, seen)| !reaches(write, seen)));
+        }
+        missed
+            .into_iter()
+            .min()
+            .map_or(Ok(pairs), |newer| Err((read, newer)))
     }
 
     fn describe_stale_read(&self, read: usize, newer: usize) -> String {
@@ -310,31 +433,4 @@ impl<'a> HistoryPrefix<'a> {
             read.process, read.invoked.line, newer.process, newer.invoked.line
         )
     }
-}
-
-/// The writes that a read may have seen. `None` is the initial value.
-fn candidate_writes(
-    operations: &[&Operation],
-    read: &Operation,
-    value: &Value,
-) -> Vec<Option<usize>> {
-    let is_candidate = |write: &Operation| {
-        let Call::Write(written) = &write.call else {
-            return false;
-        };
-        // The history may identify the write.
-        let ids_match = match (&read.write, &write.write) {
-            (Some(read_id), Some(write_id)) => read_id == write_id,
-            _ => true,
-        };
-        write.key == read.key && written == value && ids_match
-    };
-    let writes = (0..operations.len()).filter(|&n| is_candidate(operations[n]));
-    let mut found = Vec::from_iter(writes.map(Some));
-    let is_initial_value =
-        *value == Value::Nil || matches!(value, Value::Text(text) if text.is_empty());
-    if is_initial_value && read.write.is_none() {
-        found.insert(0, None);
-    }
-    found
 }

@@ -92,7 +92,7 @@ pub(super) static SETTINGS: [Param; 22] = [
         "max_append_entries",
         0..=1_000,
         "0",
-        "Maximum entries per append; 0 means no limit.",
+        "Maximum entries per append. With 0, only a repeated append is limited, to 64.",
     )
     // With fewer, a removed server can depose every leader before the removal is replicated,
     // unless CheckQuorum prevents it (thesis 4.2.3).

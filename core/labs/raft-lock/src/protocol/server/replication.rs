@@ -18,6 +18,9 @@ use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
+/// Without this limit, each heartbeat to a server that is down would carry all that it has missed.
+const RESENT_ENTRIES_MAX: usize = 64;
+
 /// The leader's state: Figure 2, "volatile state on leaders", plus bookkeeping.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct LeaderState {
@@ -231,10 +234,14 @@ fn send_append(
     }
 
     let probing = leader_state.probing & (1 << peer) != 0;
+    let entries_max = match cx.ctx.setup.max_append_entries {
+        0 if leader_state.has_entries_in_flight(peer) => RESENT_ENTRIES_MAX,
+        limit => limit,
+    };
     let entries = if probing {
         Vec::new()
     } else {
-        server.log.slice(next, cx.ctx.setup.max_append_entries)
+        server.log.slice(next, entries_max)
     };
     leader_state.sent_index[usize::from(peer)] = next - 1 + entries.len() as Index;
 
