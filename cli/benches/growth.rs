@@ -27,6 +27,10 @@ const GAP_MS: usize = 200;
 
 struct Case {
     lab: &'static str,
+    /// What grows besides the number of requests, if anything.
+    dimension: &'static str,
+    /// A command that comes before all others.
+    opening: &'static str,
     /// The operations of its workloads.
     operations: &'static [&'static str],
     /// The command with this number.
@@ -35,42 +39,79 @@ struct Case {
     size: usize,
 }
 
-const CASES: [Case; 11] = [
+const PLAIN: Case = Case {
+    lab: "",
+    dimension: "",
+    opening: "",
+    operations: &[],
+    line: |_| String::new(),
+    size: 0,
+};
+
+const CASES: [Case; 14] = [
+    Case {
+        lab: "raft-lock",
+        dimension: "outage",
+        opening: "crash S2",
+        operations: &["work"],
+        line: |i| format!("client_A {} l", ["acquire", "release"][i % 2]),
+        size: 200,
+    },
+    Case {
+        lab: "zk-lock",
+        dimension: "nodes",
+        line: |i| format!("c1 create /n{i}"),
+        size: 600,
+        ..PLAIN
+    },
+    Case {
+        lab: "mesi",
+        dimension: "keys",
+        line: |i| format!("C{} write k{i} {i}", i % 3 + 1),
+        size: 2_000,
+        ..PLAIN
+    },
     Case {
         lab: "vector-clocks",
         operations: &["multicast"],
         line: |i| format!("P{} send P{} m{i}", i % 3 + 1, (i + 1) % 3 + 1),
         size: 2_000,
+        ..PLAIN
     },
     Case {
         lab: "total-order",
         operations: &["multicast"],
         line: |i| format!("P{} multicast m{i}", i % 3 + 1),
         size: 1_000,
+        ..PLAIN
     },
     Case {
         lab: "causal-multicast",
         operations: &["multicast"],
         line: |i| format!("P{} multicast m{i}", i % 3 + 1),
         size: 1_000,
+        ..PLAIN
     },
     Case {
         lab: "causal-kv",
         operations: &["put", "get"],
         line: |i| format!("client{} put node{} k{i} {i}", i % 2 + 1, i % 3 + 1),
         size: 600,
+        ..PLAIN
     },
     Case {
         lab: "zk-lock",
         operations: &["increment"],
         line: |i| format!("c{} increment", i % 2 + 1),
         size: 200,
+        ..PLAIN
     },
     Case {
         lab: "raft-lock",
         operations: &["work"],
         line: |i| format!("client_A {} l{}", ["acquire", "release"][i % 2], i / 2),
         size: 300,
+        ..PLAIN
     },
     Case {
         lab: "queue",
@@ -80,30 +121,35 @@ const CASES: [Case; 11] = [
             _ => "w1 consume jobs".into(),
         },
         size: 600,
+        ..PLAIN
     },
     Case {
         lab: "mesi",
         operations: &["access"],
         line: |i| format!("C{} {} x", i % 3 + 1, ["write", "read"][i % 2]),
         size: 1_000,
+        ..PLAIN
     },
     Case {
         lab: "program/ricart-agrawala",
         operations: &["enter"],
         line: |i| format!("P{} enter", i % 3 + 1),
         size: 100,
+        ..PLAIN
     },
     Case {
         lab: "program/isis",
         operations: &["broadcast"],
         line: |i| format!("P{} broadcast", i % 2 + 1),
         size: 30,
+        ..PLAIN
     },
     Case {
         lab: "program/rpc",
         operations: &["put"],
         line: |i| format!("client put {i}"),
         size: 400,
+        ..PLAIN
     },
 ];
 
@@ -118,7 +164,7 @@ enum Form {
 fn input(case: &Case, form: Form, size: usize) -> String {
     let workload = |operation| format!("at 500: workload {operation} count={size} every={GAP_MS}");
     let workloads = case.operations.iter().filter(|_| size > 0).map(workload);
-    let mut lines = vec![format!("lab {}", case.lab)];
+    let mut lines = vec![format!("lab {}", case.lab), case.opening.into()];
     match form {
         Form::Run => lines.extend(workloads.chain([format!("until {}", 2_000 + GAP_MS * size)])),
         Form::Script => lines.extend((0..size).map(case.line)),
@@ -184,8 +230,11 @@ fn main() -> ExitCode {
     let mut status = ExitCode::SUCCESS;
     for case in &CASES {
         for form in [Form::Run, Form::Script, Form::Slides, Form::Experiment] {
-            let name = format!("{} {form:?}", case.lab);
-            if filter.is_some_and(|filter| !name.contains(filter)) {
+            let name = format!("{} {form:?} {}", case.lab, case.dimension);
+            let needs_workload = matches!(form, Form::Run | Form::Experiment);
+            if filter.is_some_and(|filter| !name.contains(filter))
+                || (needs_workload && case.operations.is_empty())
+            {
                 continue;
             }
             let size = match form {

@@ -12,6 +12,7 @@ use borsh::BorshSerialize;
 pub(crate) use bus::Bus;
 pub(crate) use cache::CacheState;
 use lightcone_base::json::Payload;
+use lightcone_base::shared_map::SharedMap;
 use lightcone_coherence::{LineState, Transaction};
 use lightcone_protocol::{Context, Input, InvalidValue, Out, ProcessInfo, Protocol};
 use lightcone_spec::{LabSpec, Values};
@@ -20,7 +21,7 @@ pub(crate) use line::{Line, LineContent};
 pub use note::Note;
 pub use setup::Setup;
 use stats::{BusStats, CacheStats};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 /// The cache coherence lab.
@@ -48,7 +49,7 @@ pub struct Disk {
     /// The most recently committed transactions, oldest first.
     pub(crate) log: VecDeque<Rc<bus::TransactionLogEntry>>,
     /// The bus only: the contents of memory, by line name.
-    pub(crate) memory: Rc<BTreeMap<Rc<str>, LineContent>>,
+    pub(crate) memory: SharedMap<Rc<str>, LineContent>,
 }
 
 /// An update to the durable state.
@@ -210,7 +211,7 @@ impl Protocol for Mesi {
         if me != ctx.setup.bus() {
             return Disk::default();
         }
-        let memory = Rc::new(ctx.setup.memory.iter().cloned().collect());
+        let memory = ctx.setup.memory.iter().cloned().collect();
         Disk {
             bus: Bus::new(&ctx.setup),
             memory,
@@ -234,7 +235,7 @@ impl Protocol for Mesi {
                 }
                 disk.log.push_back(log_entry);
                 if let Some((line, content)) = change {
-                    Rc::make_mut(&mut disk.memory).insert(line, content);
+                    disk.memory.insert(line, content);
                 }
             }
         }

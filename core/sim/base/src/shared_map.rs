@@ -73,11 +73,37 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let (block, place) = self.locate(key);
-        place.ok().map(|index| &self.blocks[block][index].1)
+        self.get_key_value(key).map(|(_, value)| value)
     }
 
-    pub fn contains_key(&self, key: &K) -> bool {
+    pub fn get_key_value<Q: Ord + ?Sized>(&self, key: &Q) -> Option<(&K, &V)>
+    where
+        K: Borrow<Q>,
+    {
+        let (block, place) = self.locate(key);
+        let (key, value) = place.ok().map(|index| &self.blocks[block][index])?;
+        Some((key, value))
+    }
+
+    /// The keys that are greater than one.
+    pub fn keys_after<Q: Ord + ?Sized>(
+        &self,
+        key: &Q,
+    ) -> impl Iterator<Item = &K> + use<'_, K, V, Q>
+    where
+        K: Borrow<Q>,
+    {
+        let (block, place) = self.locate(key);
+        let entries = self.blocks[block..].iter().flat_map(|block| block.iter());
+        entries
+            .skip(place.map_or_else(|index| index, |index| index + 1))
+            .map(|(key, _)| key)
+    }
+
+    pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
+    where
+        K: Borrow<Q>,
+    {
         self.get(key).is_some()
     }
 
@@ -156,6 +182,24 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
         entries.map(|(_, value)| value)
     }
 }
+
+impl<K: Ord + Clone, V: Clone> FromIterator<(K, V)> for SharedMap<K, V> {
+    fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
+        let mut map = SharedMap::default();
+        for (key, value) in entries {
+            map.insert(key, value);
+        }
+        map
+    }
+}
+
+impl<K: PartialEq, V: PartialEq> PartialEq for SharedMap<K, V> {
+    fn eq(&self, other: &Self) -> bool {
+        self.iter().eq(other.iter())
+    }
+}
+
+impl<K: Eq, V: Eq> Eq for SharedMap<K, V> {}
 
 impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for SharedMap<K, V> {
     // Equal maps may have different blocks.

@@ -28,6 +28,8 @@ fn a_map_and_its_earlier_clones_behave_like_ordinary_maps() {
         }
         assert_eq!((map.get(&key), map.len()), (model.get(&key), model.len()));
         if value % 20 == 0 {
+            let later = model.range(key + 1..).map(|(key, _)| key);
+            assert!(map.keys_after(&key).eq(later));
             clones.push((map.clone(), model.clone()));
         }
     }

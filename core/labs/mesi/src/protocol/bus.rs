@@ -18,6 +18,7 @@ use super::{
     Ctx, Disk, DiskChange, Effects, Line, LineContent, Mesi, Message, Note, Setup, SnoopResponse,
     Timer, Txn, Write,
 };
+use lightcone_base::shared_map::SharedMap;
 use lightcone_coherence::{LineState, Supplier, Transaction};
 use lightcone_protocol::{CrashNotice, Input};
 use lightcone_trace::NodeId;
@@ -259,7 +260,7 @@ struct BusStep<'a> {
     ctx: &'a Ctx,
     bus: Bus,
     stats: BusStats,
-    memory: &'a BTreeMap<Rc<str>, LineContent>,
+    memory: &'a SharedMap<Rc<str>, LineContent>,
     note: BusNote,
     /// The open transaction commits at the end of this step.
     should_commit: bool,

@@ -164,7 +164,11 @@ impl ModelChecker {
             }
         }
         world.bus = disk.bus;
-        world.memory = Rc::unwrap_or_clone(disk.memory);
+        world.memory = disk
+            .memory
+            .iter()
+            .map(|(line, content)| (Rc::clone(line), content.clone()))
+            .collect();
         for note in notes {
             self.apply_note(world, node, &note);
         }
@@ -419,7 +423,7 @@ fn bus_disk(world: &GlobalState) -> Disk {
         cache_stats: stats,
         bus: world.bus.clone(),
         bus_stats: traffic,
-        memory: Rc::new(world.memory.clone()),
+        memory: world.memory.clone().into_iter().collect(),
         ..Disk::default()
     }
 }

@@ -395,9 +395,11 @@ fn apply_session_status(client: &mut Client, session_status: &SessionStatus) {
         return;
     };
     let before = client.held.len();
+    let mut tokens = Vec::from_iter(holds.iter().map(|(token, _)| *token));
+    tokens.sort_unstable();
     client
         .held
-        .retain(|_, held| holds.iter().any(|(token, _)| *token == held.token));
+        .retain(|_, held| tokens.binary_search(&held.token).is_ok());
     if client.held.len() < before {
         client.lock_change = Some(LockChange::Revoked {
             index: session_status.index,

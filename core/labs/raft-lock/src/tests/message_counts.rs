@@ -75,3 +75,25 @@ fn an_idle_second_takes_at_most_60_requests() {
     println!("an idle second: {count} requests");
     assert!((20..=60).contains(&count), "{count}");
 }
+
+#[test]
+fn a_server_that_is_down_gets_few_entries_again_and_catches_up_later() {
+    let actions = r#"{"at_ms":0,"act":{"crash":{"node":"S3"}}},
+        {"at_ms":500,"act":{"workload":{"op":"work","count":60,"every_ms":50}}},
+        {"at_ms":6000,"act":{"restart":{"node":"S3"}}}"#;
+    let lines = trace_lines(&run_scenario(actions, 7_000));
+    let messages = lines
+        .iter()
+        .filter_map(|line| line["messages"].as_array())
+        .flatten();
+    let appends = messages.filter(|message| message["to"] == "S3");
+    let lengths = appends.filter_map(|message| Some(message["data"]["entries"].as_array()?.len()));
+    assert_eq!(lengths.max(), Some(64));
+
+    let applied_by = |server: &str| {
+        let own = lines.iter().filter(|line| line["node"] == server);
+        own.filter(|line| line["kind"] == "deliver").count()
+    };
+    assert!(applied_by("S1") > 100);
+    assert_eq!(applied_by("S3"), applied_by("S1"));
+}

@@ -6,6 +6,7 @@
 
 use super::Zxid;
 use borsh::BorshSerialize;
+use lightcone_base::shared_map::SharedMap;
 use lightcone_trace::NodeId;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -47,7 +48,7 @@ pub(crate) struct Session {
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize)]
 pub(crate) struct Tree {
     #[borsh(serialize_with = "encode_below_root")]
-    pub(crate) nodes: BTreeMap<Path, Znode>,
+    pub(crate) nodes: SharedMap<Path, Znode>,
     pub(crate) sessions: BTreeMap<SessionId, Session>,
     /// Number of sessions opened so far.
     pub(crate) sessions_opened: u32,
@@ -56,7 +57,7 @@ pub(crate) struct Tree {
 /// Omits the root from trace hashes, so that published hashes stay valid. Transactions that change
 /// it are still hashed.
 fn encode_below_root<W: borsh::io::Write>(
-    nodes: &BTreeMap<Path, Znode>,
+    nodes: &SharedMap<Path, Znode>,
     writer: &mut W,
 ) -> borsh::io::Result<()> {
     nodes
@@ -305,7 +306,8 @@ impl Tree {
                     ..Znode::default()
                 },
             )]
-            .into(),
+            .into_iter()
+            .collect(),
             ..Tree::default()
         }
     }
@@ -316,12 +318,10 @@ impl Tree {
             return None;
         }
         let prefix = child_path(path, "");
-        let descendants = self.nodes.range::<str, _>((
-            std::ops::Bound::Excluded(&*prefix),
-            std::ops::Bound::Unbounded,
-        ));
-        let names = descendants
-            .map_while(|(path, _)| path.strip_prefix(&*prefix))
+        let names = self
+            .nodes
+            .keys_after::<str>(&prefix)
+            .map_while(|path| path.strip_prefix(&*prefix))
             .filter(|name| !name.contains('/'));
         Some(names.collect())
     }
