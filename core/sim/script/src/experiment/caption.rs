@@ -5,11 +5,12 @@ use super::factor::{find_setting, level};
 use super::{Experiment, directives};
 use crate::header::words_after;
 use crate::source::{body, lines};
-use crate::words::{Dialect, Fragment, Word, join, join_words};
+use crate::words::{Dialect, Fragment, Word, join_words};
 use lightcone_base::format::{capitalised, identifier_to_words, shorten, with_thousands};
 use lightcone_spec::{LabSpec, Meaning};
 
-const COMMANDS_CHARS_MAX: usize = 300;
+/// Longer commands are only counted, since a caption is no place for a script.
+const COMMANDS_CHARS_MAX: usize = 160;
 /// Stands for a value with a variable, which the chart's axis gives.
 const VARIED: &str = "varied";
 
@@ -67,10 +68,15 @@ pub(super) fn describe(experiment: &Experiment) -> String {
     });
     let switches = join_words(&words_after(&lines, "break").unwrap_or_default());
     let described = commands.map(|line| describe_command(base.lab.spec(), line.whole));
-    let lists = [
-        ("Broken on purpose", switches),
-        ("In each run", join(described, "; ")),
-    ];
+    let described = Vec::from_iter(described);
+    let mut commands = described.join("; ");
+    if commands.chars().count() > COMMANDS_CHARS_MAX && described.len() > 1 {
+        commands = format!(
+            "the same {} commands",
+            with_thousands(described.len() as u64)
+        );
+    }
+    let lists = [("Broken on purpose", switches), ("In each run", commands)];
     for (heading, list) in lists.iter().filter(|(_, list)| !list.is_empty()) {
         sentences.push(format!("{heading}: {}", shorten(list, COMMANDS_CHARS_MAX)));
     }

@@ -12,6 +12,8 @@ use lightcone_spec::{ParamType, Value};
 
 /// Slow enough that requests do not queue at their clients.
 const OFFERED_PACE: &str = "every=200";
+/// The actions of a run with shorter delays are so close that they would overlap with the usual ones.
+const SHORT_DELAY_US: u64 = 5_000;
 
 #[derive(Clone, Debug, PartialEq)]
 #[non_exhaustive]
@@ -75,6 +77,7 @@ fn typical_values(scenario: &Scenario, key: &str) -> Vec<String> {
     let params = scenario.lab.spec().setup;
     let Some(param) = params.iter().find(|param| param.name == key) else {
         let values = match key {
+            "network.delay" if scenario.network.delay.mean_us() < SHORT_DELAY_US => "1 2 3 4 5",
             "network.delay" => "1 5 10 20 40",
             "network.fifo" => "false true",
             _ => "0 0.05 0.1 0.2",

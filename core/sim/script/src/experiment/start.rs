@@ -46,6 +46,7 @@ impl Promise {
             value(outcome).is_some()
                 && !outcome.bounds.contains(&measure)
                 && left_out(outcome) == left_out(&outcomes[0])
+                && outcome.problems == outcomes[0].problems
         };
         if outcomes
             .iter()

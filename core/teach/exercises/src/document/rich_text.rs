@@ -55,7 +55,10 @@ impl RichText {
         });
         let pieces = Vec::from_iter(pieces);
         let mut words = Vec::new();
-        for word in pieces.split_inclusive(|(_, text)| text.ends_with([' ', '\n'])) {
+        // A figure's number stays with its noun.
+        let ends_word =
+            |(_, text): &(usize, &str)| text.ends_with([' ', '\n']) && !text.ends_with("Figure ");
+        for word in pieces.split_inclusive(ends_word) {
             if self.width_of(word) <= room {
                 words.push(word.to_vec());
                 continue;

@@ -126,7 +126,7 @@ impl Figure {
         document.skip(FIGURE_GAP);
 
         for table in &self.tables {
-            write_table(document, table);
+            write_table(document, table, &name);
         }
         for (position, (question, answer)) in self.answers.iter().enumerate() {
             if position == 0 {
@@ -140,10 +140,14 @@ impl Figure {
     }
 }
 
-fn write_table(document: &mut Document, table: &TextTable) {
+fn write_table(document: &mut Document, table: &TextTable, figure: &str) {
     let rows = Some(table.rows.len()).filter(|rows| *rows <= SHORT_TABLE_ROWS);
     document.keep_together(FIRST_LINES_HEIGHT + 2.0 * SMALL_SIZE * rows.unwrap_or(1) as f32);
-    document.paragraph(&table.title, TEXT_SIZE, true);
+    document.paragraph(
+        &format!("Table for {figure}: {}", table.title),
+        TEXT_SIZE,
+        true,
+    );
     document.paragraph(&table.says, SMALL_SIZE, false);
     document.table(table);
     document.skip(FIGURE_GAP);

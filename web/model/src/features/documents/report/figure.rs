@@ -129,7 +129,14 @@ impl Figure {
                 Ok(run) => run.scenario().replacements().apply(moment.heading()),
                 Err(_) => moment.heading().into(),
             },
-            Content::Experiment(results) => join_sentences(&[&results.title, &results.caption()]),
+            Content::Experiment(results) => {
+                // Only a stopped experiment has to say how far it has got.
+                let is_stopped = results.outcomes.len() < results.run_count;
+                let mut sentences = vec![results.title.clone(), results.conditions.clone()];
+                sentences.extend(is_stopped.then(|| results.status()));
+                sentences.extend(results.problems().into_iter().map(|(sentence, _)| sentence));
+                join_sentences(&Vec::from_iter(sentences.iter().map(String::as_str)))
+            }
             Content::Picture { picture } => picture.heading.clone(),
         }
     }
