@@ -79,7 +79,7 @@ fn an_idle_second_takes_at_most_60_requests() {
 #[test]
 fn a_server_that_is_down_gets_few_entries_again_and_catches_up_later() {
     let actions = r#"{"at_ms":0,"act":{"crash":{"node":"S3"}}},
-        {"at_ms":500,"act":{"workload":{"op":"work","count":60,"every_ms":50}}},
+        {"at_ms":500,"act":{"workload":{"nodes":["client_A"],"op":"work","count":60,"every_ms":80}}},
         {"at_ms":6000,"act":{"restart":{"node":"S3"}}}"#;
     let lines = trace_lines(&run_scenario(actions, 7_000));
     let messages = lines
