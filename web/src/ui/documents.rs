@@ -119,7 +119,14 @@ fn text_area_field(
     html! {
         <label>
             { label }
-            <TextField name={label} rows=3 value={value.to_string()} {placeholder} is_prose=true {on_input} />
+            <TextField
+                name={label}
+                rows=3
+                value={value.to_string()}
+                {placeholder}
+                is_prose=true
+                {on_input}
+            />
         </label>
     }
 }

@@ -247,7 +247,10 @@ fn render_status(
                     { sentence }
                     { " " }
                     if let Some(line) = screen.current.as_ref().and_then(|(experiment, _)| experiment.offered_requests()) {
-                        <button class="link inline" onclick={send(on_command, ExperimentCommand::Edit(Edit::AddRequests))}>
+                        <button
+                            class="link inline"
+                            onclick={send(on_command, ExperimentCommand::Edit(Edit::AddRequests))}
+                        >
                             { format!("Add “{line}”") }
                         </button>
                     }

@@ -40,12 +40,7 @@ pub(crate) fn view(page: &Page, model: &Model, on_command: &Callback<Command>) -
     let rejected = current_rejected_edit(page).cloned();
     let tests = page.program.tests.clone();
     html! {
-        <ProgramPanel
-            model={model.clone()}
-            {rejected}
-            {tests}
-            {on_command}
-        />
+        <ProgramPanel model={model.clone()} {rejected} {tests} {on_command} />
     }
 }
 

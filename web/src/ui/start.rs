@@ -103,7 +103,9 @@ pub(crate) fn StartScreen(
 
 /// The element is defined in `static/start.js`.
 pub(crate) fn lab_picture(id: &'static str) -> Html {
-    html! { <lab-thumbnail class="thumbnail" lab={id} aria-hidden="true" /> }
+    html! {
+        <lab-thumbnail class="thumbnail" lab={id} aria-hidden="true" />
+    }
 }
 
 /// Once the lab's guide is known, `steps` says for each step whether it has a question or a task.

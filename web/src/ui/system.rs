@@ -297,7 +297,11 @@ pub(crate) fn point_at_message(
 
 fn render_tidy_button(onclick: Callback<MouseEvent>) -> Html {
     html! {
-        <button class="more tidy" {onclick} title="Move every process back to its default position">
+        <button
+            class="more tidy"
+            {onclick}
+            title="Move every process back to its default position"
+        >
             { "Tidy up" }
         </button>
     }

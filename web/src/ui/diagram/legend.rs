@@ -55,7 +55,10 @@ fn hidden_menu(entries: &[HiddenEntry], on_command: &Callback<Command>) -> Html 
     let item = |entry: &HiddenEntry| {
         let show = Command::EditVisibility(VisibilityEdit::Show(entry.elements.clone()));
         html! {
-            <button disabled={entry.elements.is_empty()} onclick={close_and_send(on_command, show)}>
+            <button
+                disabled={entry.elements.is_empty()}
+                onclick={close_and_send(on_command, show)}
+            >
                 { &entry.text }
             </button>
         }

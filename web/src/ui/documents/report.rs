@@ -211,7 +211,9 @@ impl Component for ReportDialog {
                 if ctx.props().shows_run {
                     { button("Add the open run with its table", false, send(on_command, Command::AddRunToReport)) }
                 }
-                <p>{ ADDING_HINT }</p>
+                <p>
+                    { ADDING_HINT }
+                </p>
                 { select_field(
                     "Appendix",
                     &APPENDICES.map(|(_, name)| name.into()),

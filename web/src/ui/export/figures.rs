@@ -90,7 +90,9 @@ pub(super) fn ViewExport(
     let figure = lay_out_view(&model.get(), &options, &choice);
     let more = html! {
         if let Ok((_, phrases)) = &figure {
-            <div class="more-options"><PhraseList model={model.clone()} phrases={phrases.to_vec()} {on_command} /></div>
+            <div class="more-options">
+                <PhraseList model={model.clone()} phrases={phrases.to_vec()} {on_command} />
+            </div>
         }
     };
     let preview = figure.map(|(scene, phrases)| {

@@ -220,7 +220,13 @@ fn time_field(
     html! {
         <label class="row with-unit">
             <span>{ name }</span>
-            <TextField {name} inputmode="decimal" value={millis_text(us)} is_transient=true {on_input} />
+            <TextField
+                {name}
+                inputmode="decimal"
+                value={millis_text(us)}
+                is_transient=true
+                {on_input}
+            />
             <span>{ "ms" }</span>
         </label>
     }

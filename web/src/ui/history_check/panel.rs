@@ -91,7 +91,12 @@ fn key_handler(file: &ImportedFile, on_command: &Callback<Command>) -> Callback<
 }
 
 pub(crate) fn paste_item(on_command: &Callback<Command>) -> Html {
-    fold("Paste a history", html! { <PasteForm {on_command} /> })
+    fold(
+        "Paste a history",
+        html! {
+            <PasteForm {on_command} />
+        },
+    )
 }
 
 #[derive(Properties, PartialEq)]

@@ -93,7 +93,9 @@ fn render_content(
     let key = format!("{title} {}", file.title());
     let current = match view {
         FileView::Reading => {
-            return html! { <ReadingView {key} file={file.clone()} {on_command} /> };
+            return html! {
+                <ReadingView {key} file={file.clone()} {on_command} />
+            };
         }
         FileView::File => page
             .imported
@@ -101,7 +103,9 @@ fn render_content(
             .map(|line| line.saturating_sub(1)),
         FileView::Events | FileView::Operations => file.selected_position(),
     };
-    html! { <Rows {key} file={file.clone()} {view} {current} {on_command} /> }
+    html! {
+        <Rows {key} file={file.clone()} {view} {current} {on_command} />
+    }
 }
 
 /// The page of rows that the user has turned to. It is shown until another row is marked.
@@ -197,7 +201,9 @@ fn turn_button(
             area.set_scroll_top(0);
         }
     };
-    html! { <button class="quiet more" {onclick}>{ text }</button> }
+    html! {
+        <button class="quiet more" {onclick}>{ text }</button>
+    }
 }
 
 fn render_items(

@@ -94,7 +94,13 @@ fn regex_field(
     html! {
         <label class="log-field">
             <span>{ name }</span>
-            <TextField name={name.to_string()} value={value.to_string()} {placeholder} is_transient=true {on_input} />
+            <TextField
+                name={name.to_string()}
+                value={value.to_string()}
+                {placeholder}
+                is_transient=true
+                {on_input}
+            />
         </label>
     }
 }

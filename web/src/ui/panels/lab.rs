@@ -226,7 +226,9 @@ fn render_cell(c: &Cell, on_command: &Callback<Command>) -> Html {
 fn render_table_row(head: &str, cells: &[Cell], on_command: &Callback<Command>) -> Html {
     html! {
         <tr>
-            <th scope="row" class={classes!(head.starts_with(' ').then_some("indented"))}>{ head }</th>
+            <th scope="row" class={classes!(head.starts_with(' ').then_some("indented"))}>
+                { head }
+            </th>
             { for cells.iter().map(|cell| render_cell(cell, on_command)) }
         </tr>
     }

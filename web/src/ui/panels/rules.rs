@@ -82,7 +82,9 @@ fn RuleList(props: &ControlProps) -> Html {
                     ) }
                 </p>
             }
-            <ul>{ for shown.into_iter().map(row) }</ul>
+            <ul>
+                { for shown.into_iter().map(row) }
+            </ul>
             if !others.is_empty() {
                 <details class="fold">
                     <summary>

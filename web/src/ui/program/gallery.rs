@@ -138,16 +138,16 @@ fn GalleryCard(props: &GalleryCardProps) -> Html {
         Picture::None => Html::default(),
         Picture::Lab(id) => lab_picture(id),
         Picture::Program(lab) => {
-            html! { <Thumbnail lab={lab.clone()} theme={props.theme} {on_drawn} /> }
+            html! {
+                <Thumbnail lab={lab.clone()} theme={props.theme} {on_drawn} />
+            }
         }
     };
     html! {
         <li hidden={props.is_hidden}>
             <button onclick={&props.onclick}>
                 { picture }
-                <b>
-                    { title }
-                </b>
+                <b>{ title }</b>
                 <span>{ description }</span>
                 <small>{ cost }</small>
             </button>

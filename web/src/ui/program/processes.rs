@@ -117,7 +117,9 @@ pub(super) fn ProcessesForm(props: &Props) -> Html {
             if let Err(error) = rows_to_json(&form.rows) {
                 <p class="code-error" role="alert">{ error }</p>
             }
-            <div class="group wrap">
+            <div
+                class="group wrap"
+            >
                 <button onclick={add}>{ "Add process" }</button>
             </div>
         </details>

@@ -101,8 +101,12 @@ pub(crate) fn Panes(props: &PanesProps) -> Html {
 /// The content of any view but System.
 fn render_view(s: &Session, model: &Model, view: &ViewId, on_command: &Callback<Command>) -> Html {
     match view {
-        ViewId::Relation => html! { <RelationView model={model.clone()} {on_command} /> },
-        ViewId::ClockTable => html! { <ClockTable model={model.clone()} {on_command} /> },
+        ViewId::Relation => html! {
+            <RelationView model={model.clone()} {on_command} />
+        },
+        ViewId::ClockTable => html! {
+            <ClockTable model={model.clone()} {on_command} />
+        },
         _ if s.document.comparison().is_some() => compared_view(model, view),
         _ if is_variables(view) && s.document.program().is_some() => {
             variables_view(model, on_command)
@@ -110,14 +114,18 @@ fn render_view(s: &Session, model: &Model, view: &ViewId, on_command: &Callback<
         // The key keeps a view from inheriting the previous one's scroll position.
         _ => {
             let model = model.clone();
-            html! { <LabPanel key={view.to_key()} {model} view={view.clone()} {on_command} /> }
+            html! {
+                <LabPanel key={view.to_key()} {model} view={view.clone()} {on_command} />
+            }
         }
     }
 }
 
 #[split_point("tools")]
 fn compared_view(model: &Model, view: &ViewId) -> Html {
-    html! { <ComparedView model={model.clone()} view={view.clone()} /> }
+    html! {
+        <ComparedView model={model.clone()} view={view.clone()} />
+    }
 }
 
 fn render_pane(

@@ -38,7 +38,9 @@ impl Questions<'_> {
                     if let Some(question) = cut_question {
                         { self.add_button("Check the diagram's cut", question.to_entry(self.run)) }
                     }
-                    <ul aria-live="polite">
+                    <ul
+                        aria-live="polite"
+                    >
                         { for self.asked.iter().map(|pair| self.render_question(pair)) }
                     </ul>
                 </div>

@@ -293,7 +293,9 @@ fn render_task(spec: &SheetSpec, i: usize, model: &Model, on_message: &Callback<
             if let Some(warning) = task.warning() {
                 <p role="status">{ format!("{}.", capitalised(warning)) }</p>
             }
-            <div class="document-row">
+            <div
+                class="document-row"
+            >
                 { select_field(
                     "Question type",
                     &names,
