@@ -136,7 +136,7 @@ test('words are changed by a click in the preview, and the sentences are copied 
 test('a run is saved in several formats, and files open from the menu or by a drop', { tag: '@full-phone' }, async ({ page }) => {
   const before = await byHand(page);
   const download = await save(page, 'SVG', 'Visible part', 'As on screen', 'Print');
-  expect(download.suggestedFilename()).toBe('the-textbook-example.svg');
+  expect(download.suggestedFilename()).toBe('a-crash.svg');
   const svg = await text(download);
   const parsed = await page.evaluate((source) => {
     const doc = new DOMParser().parseFromString(source, 'image/svg+xml');
@@ -152,8 +152,8 @@ test('a run is saved in several formats, and files open from the menu or by a dr
   expect(parsed.texts).toEqual(expect.arrayContaining(['P1', 'P2', 'P3', expect.stringMatching(/^m\d$/)]));
   expect(parsed.lines).toBeGreaterThan(10);
   expect((JSON.parse(parsed.scenario) as { acts: unknown[] }).acts).toHaveLength(10);
-  expect((await save(page, 'JSON lines', 'Whole run')).suggestedFilename()).toBe('the-textbook-example.jsonl');
-  expect((await save(page, 'Scenario')).suggestedFilename()).toBe('the-textbook-example.lightcone.json');
+  expect((await save(page, 'JSON lines', 'Whole run')).suggestedFilename()).toBe('a-crash.jsonl');
+  expect((await save(page, 'Scenario')).suggestedFilename()).toBe('a-crash.lightcone.json');
 
   // A corrected file can be opened under the same name.
   await openFile(page, 'mine.json', '{');

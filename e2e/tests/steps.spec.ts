@@ -48,14 +48,14 @@ test('a lecturer adds, words, reorders and deletes steps, and they are stored an
   await text(1).blur();
   await expect(text(1)).toHaveValue('The leader, S1, crashes.');
 
-  const [firstSend] = await records(page, 'send');
-  if (!firstSend) throw new Error('the run has no send');
-  const { x, y } = await place(page, firstSend.id);
+  const heartbeat = (await records(page, 'send')).findLast((send) => send.node === 'S1');
+  if (!heartbeat) throw new Error('S1 sends nothing');
+  const { x, y } = await place(page, heartbeat.id);
   await page.mouse.click(x, y);
   await button(section, 'Add step here').click();
   await expect(steps(page)).toHaveCount(5);
   await expect(text(1)).toBeFocused();
-  await page.keyboard.type('S1 asks for <b>votes</b>.');
+  await page.keyboard.type('S1 sends a <b>heartbeat</b>.');
   await section.getByRole('textbox', { name: 'Speaker notes of step 1' }).fill('Ask who may vote.');
   await button(section, 'Move step 2 down').click();
   await expect(text(3)).toHaveValue('The leader, S1, crashes.');
@@ -65,12 +65,12 @@ test('a lecturer adds, words, reorders and deletes steps, and they are stored an
 
   await page.reload();
   await ready(page);
-  await expect(steps(page)).toHaveText([/^1 S1 asks for <b>votes<\/b>\.$/, /times out first/, /S1, crashes/, /Three of five/]);
+  await expect(steps(page)).toHaveText([/^1 S1 sends a <b>heartbeat<\/b>\.$/, /times out first/, /S1, crashes/, /Three of five/]);
   await toEnd(page);
   expect(await hash(page)).toBe(original);
   expect(await page.evaluate(() => window.lightcone.scenario())).toMatchObject({ remarks: { 0: { notes: 'Ask who may vote.' } } });
   await headerCommand(page, 'Present');
   await page.keyboard.press('Home');
   await page.keyboard.press('ArrowRight');
-  await expect(page.locator('.sentence')).toHaveText('S1 asks for <b>votes</b>.');
+  await expect(page.locator('.sentence')).toHaveText('S1 sends a <b>heartbeat</b>.');
 });
