@@ -25,7 +25,6 @@ pub use members::{MemberStatus, MembershipTable};
 pub use note::Note;
 pub use ring::Ring;
 pub use setup::Setup;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 pub use stored_message::{
     Delivery, Id, MessagePhase, MessageStage, Receipt, Schedule, StoredMessage, Version,
@@ -70,9 +69,9 @@ pub(crate) fn as_consumer<'a>(process: &ProcessView<'a, Queue>) -> Option<&'a Co
 #[derive(Clone, Debug)]
 pub struct Disk {
     /// Messages and tombstones by queue.
-    pub(crate) log: BTreeMap<Rc<str>, SharedMap<Id, StoredMessage>>,
+    pub(crate) log: SharedMap<Rc<str>, SharedMap<Id, StoredMessage>>,
     /// The messages known to be committed, by queue.
-    committed: BTreeMap<Rc<str>, SharedSet<Id>>,
+    committed: SharedMap<Rc<str>, SharedSet<Id>>,
     /// Unfinished writes. After a crash they fail their checksums and are discarded.
     unfinished_writes: Vec<StoredMessage>,
     /// How often the process was started.
@@ -368,8 +367,8 @@ impl Protocol for Queue {
 
     fn format(ctx: &Ctx, _me: NodeId) -> Disk {
         Disk {
-            log: BTreeMap::new(),
-            committed: BTreeMap::new(),
+            log: SharedMap::default(),
+            committed: SharedMap::default(),
             unfinished_writes: Vec::new(),
             incarnation: 0,
             membership: MembershipTable::new(ctx.setup.brokers.count(), ctx.setup.initial_members),
@@ -450,8 +449,7 @@ impl Disk {
             }
             DiskChange::Committed(queue, ids) => self
                 .committed
-                .entry(queue)
-                .or_default()
+                .get_or_insert_with(queue, SharedSet::default)
                 .extend(ids.iter().copied()),
             DiskChange::Delivered => self.delivery_count += 1,
             DiskChange::Dropped(queue, ids) => {
@@ -459,8 +457,10 @@ impl Disk {
                     for id in ids.iter() {
                         log.remove(id);
                     }
+                    if log.is_empty() {
+                        self.log.remove(&queue);
+                    }
                 }
-                self.log.retain(|_, log| !log.is_empty());
             }
             DiskChange::RequestNumber(n) => {
                 self.last_request_number = self.last_request_number.max(n)
@@ -470,7 +470,9 @@ impl Disk {
     }
 
     fn save(&mut self, item: &StoredMessage) {
-        let log = self.log.entry(Rc::clone(&item.queue)).or_default();
+        let log = self
+            .log
+            .get_or_insert_with(Rc::clone(&item.queue), SharedMap::default);
         save_in(log, item);
     }
 }

@@ -131,7 +131,7 @@ pub(crate) fn explain_panel_item(
     };
     let (queue, _) = processes
         .iter()
-        .flat_map(|process| &process.durable.log)
+        .flat_map(|process| process.durable.log.iter())
         .find(|(_, log)| log.contains_key(&id))?;
     let item = merged_messages(processes, queue).remove(&id)?;
     let name = id_text(ctx, id);

@@ -156,11 +156,7 @@ pub(crate) fn band(_ctx: &Ctx, me: NodeId, process: &ProcessView<'_, Queue>) -> 
             MemberStatus::Leaving => band("leaving", None, 3),
             MemberStatus::Out => band("out", None, 0),
             MemberStatus::Member => {
-                let served_count = broker
-                    .queues
-                    .values()
-                    .filter(|queue_state| queue_state.owner_state.is_some())
-                    .count() as u32;
+                let served_count = broker.queues.served_count() as u32;
                 if served_count == 0 {
                     None
                 } else {

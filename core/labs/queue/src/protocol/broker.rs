@@ -2,7 +2,7 @@
 //!
 //! The submodules form layers. Each uses only those listed before it:
 //!
-//! 1. Data: `request`, `journal`, `delivery`, `queue_state`, `state`.
+//! 1. Data: `request`, `journal`, `delivery`, `queue_state`, `queues`, `state`.
 //! 2. Basic operations: `placement`, `storage`.
 //! 3. Serving clients: `visibility`, `control`, `owner`.
 //! 4. Working with other brokers: `commit`, `replication`, `membership`.
@@ -20,6 +20,7 @@ mod membership;
 mod owner;
 mod placement;
 mod queue_state;
+mod queues;
 mod replication;
 mod request;
 pub(super) mod state;
@@ -35,6 +36,7 @@ use lightcone_base::shared_map::SharedMap;
 use lightcone_lab_common::step::StepContext;
 use lightcone_protocol::Input;
 use lightcone_trace::NodeId;
+use queues::Queues;
 use request::RequestId;
 use state::Peer;
 use std::collections::BTreeMap;
@@ -55,7 +57,7 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Bro
         is_serving: disk.incarnation == 0,
         incarnation: disk.incarnation + 1,
         boot_us: out.now_us(),
-        queues: BTreeMap::new(),
+        queues: Queues::default(),
         journal: Journal::default(),
         remote_writes: BTreeMap::new(),
         delivery_count: disk.delivery_count,
@@ -76,13 +78,13 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Bro
     for name in ctx.setup.given_queues() {
         broker.queue_mut(cx, &name);
     }
-    for (name, log) in &disk.log {
+    for (name, log) in disk.log.iter() {
         let queue_state = broker.queue_mut(cx, name);
         for item in log.values() {
             queue_state.insert_or_merge(item);
         }
     }
-    for (name, ids) in &disk.committed {
+    for (name, ids) in disk.committed.iter() {
         broker.queue_mut(cx, name).committed.clone_from(ids);
     }
     let torn_accepted = broker.accept_torn_writes(cx, disk);
@@ -230,6 +232,7 @@ impl Broker {
         self.record_status(cx, out);
         self.begin_write(cx, out);
         visibility::arm_timers(cx, self, out);
+        self.queues.finish_step(cx);
 
         let writes = std::mem::take(&mut self.input_writes);
         out.annotate_input(

@@ -30,7 +30,7 @@ pub(super) fn queue_names(ctx: &Ctx, processes: &[ProcessView<'_, Queue>]) -> BT
     let known = processes
         .iter()
         .filter_map(as_broker)
-        .flat_map(|broker| broker.queues.keys());
+        .flat_map(|broker| broker.queues.names());
     let logged = processes
         .iter()
         .flat_map(|process| process.durable.log.keys());

@@ -22,7 +22,7 @@ pub(super) fn commit_replicated(
 ) {
     let mut visible: Vec<StoredMessage> = Vec::new();
     let mut announcements = Vec::new();
-    for queue_state in broker.queues.values_mut() {
+    broker.queues.update_active(|queue_state| {
         let mut newly_committed = Vec::new();
         let uncommitted = queue_state
             .owner_state
@@ -57,7 +57,7 @@ pub(super) fn commit_replicated(
                 }
             }
         }
-    }
+    });
 
     for item in &visible {
         owner::update_delivery_state(cx, broker, item, MoveReason::Committed, out);

@@ -21,18 +21,15 @@ impl Broker {
     /// Recomputes owners and replicas after a broker has joined, left, been suspected or been heard
     /// from again.
     pub(super) fn update_placement(&mut self, cx: StepContext<'_, Queue>, out: &mut Effects) {
-        let names: Vec<Rc<str>> = self.queues.keys().cloned().collect();
+        let names: Vec<Rc<str>> = self.queues.names().cloned().collect();
         for name in &names {
-            let mut queue_state = self
-                .queues
-                .remove(name)
-                .expect("no queue is removed while placements are updated");
+            let mut queue_state = std::mem::take(self.queue_mut(cx, name));
             let was_serving = queue_state.owner_state.is_some();
             compute_placement(cx, self, &mut queue_state);
             let serves = queue_state.owner == Some(cx.me) && self.is_serving;
             let note = (serves != was_serving).then(|| queue_state.set_serving(cx, serves));
             queue_state.rebuild_unconfirmed(cx, self.membership.status(cx.me));
-            self.queues.insert(Rc::clone(name), queue_state);
+            self.queues.insert(queue_state);
             if let Some(note) = note {
                 out.state(note);
             }
@@ -127,10 +124,7 @@ pub(super) fn on_heartbeat_timer(
 /// Sends each peer a heartbeat, which also reports whether that peer has caught up.
 pub(super) fn send_heartbeats(cx: StepContext<'_, Queue>, broker: &Broker, out: &mut Effects) {
     for to in cx.ctx.setup.brokers.all_except(cx.me) {
-        let caught_up = broker
-            .queues
-            .values()
-            .all(|queue_state| queue_state.is_caught_up(cx, to));
+        let caught_up = broker.queues.is_caught_up(cx, to);
         let table = broker.membership.clone();
         let incarnation = broker.incarnation;
         let serves = broker.is_serving;

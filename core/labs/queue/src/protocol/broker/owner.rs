@@ -468,14 +468,14 @@ pub(super) fn retry_unrecorded_deliveries(
 ) {
     let is_due = |deferred: DeferredReply| cx.now_us >= deferred.marked_us + cx.ctx.setup.retry_us;
     let mut due = Vec::new();
-    for (queue, queue_state) in &broker.queues {
+    for queue_state in broker.queues.active() {
         for (id, flight) in queue_state
             .owner_state
             .iter()
             .flat_map(|state| &state.in_flight)
         {
             if flight.deferred_reply.is_some_and(is_due) {
-                due.push((Rc::clone(queue), *id, flight.delivery));
+                due.push((Rc::clone(&queue_state.name), *id, flight.delivery));
             }
         }
     }

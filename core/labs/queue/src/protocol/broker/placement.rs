@@ -14,7 +14,7 @@ impl Broker {
         cx: StepContext<'_, Queue>,
         name: &Rc<str>,
     ) -> &mut QueueState {
-        if !self.queues.contains_key(name) {
+        if self.queues.get(name).is_none() {
             let mut queue_state = QueueState {
                 name: Rc::clone(name),
                 ..QueueState::default()
@@ -24,7 +24,7 @@ impl Broker {
             if queue_state.owner == Some(cx.me) && self.is_serving {
                 queue_state.owner_state = Some(OwnerState::default());
             }
-            self.queues.insert(Rc::clone(name), queue_state);
+            self.queues.insert(queue_state);
         }
         self.queues
             .get_mut(name)

@@ -26,9 +26,9 @@ const COPY_BATCH_MAX: usize = 64;
 /// Maximum number of ids per `Offer`.
 const OFFER_BATCH_MAX: usize = 2_000;
 
-/// Replicates every queue.
+/// Replicates every queue that has unconfirmed messages.
 pub(super) fn replicate_all(cx: StepContext<'_, Queue>, broker: &mut Broker, out: &mut Effects) {
-    let names: Vec<Rc<str>> = broker.queues.keys().cloned().collect();
+    let names = Vec::from_iter(broker.queues.active().map(|queue| Rc::clone(&queue.name)));
     for name in &names {
         replicate_queue(cx, broker, name, false, out);
     }

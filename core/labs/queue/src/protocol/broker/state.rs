@@ -1,7 +1,7 @@
 //! What a broker holds in memory.
 
 use super::journal::{AfterWrite, Journal};
-use super::queue_state::QueueState;
+use super::queues::Queues;
 use crate::protocol::members::Rings;
 use crate::protocol::note::{RingMovement, StatusNote};
 use crate::protocol::{
@@ -23,7 +23,7 @@ pub(crate) struct Broker {
     pub(crate) is_serving: bool,
     pub(super) incarnation: u32,
     pub(super) boot_us: u64,
-    pub(crate) queues: BTreeMap<Rc<str>, QueueState>,
+    pub(crate) queues: Queues,
     pub(crate) journal: Journal,
     /// With shared storage: what the store has not confirmed yet.
     pub(super) remote_writes: BTreeMap<(Rc<str>, Id), PendingStoreWrite>,

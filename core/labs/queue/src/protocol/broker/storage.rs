@@ -157,7 +157,7 @@ pub(super) fn retry_store_requests(
 
     for queue_state in broker
         .queues
-        .values()
+        .active()
         .filter(|queue_state| queue_state.owner_state.is_some() && !queue_state.is_loaded)
     {
         out.send(

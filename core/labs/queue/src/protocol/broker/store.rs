@@ -12,13 +12,12 @@ use crate::protocol::{
 use lightcone_base::shared_map::SharedMap;
 use lightcone_protocol::Input;
 use lightcone_trace::NodeId;
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// What the store holds in memory.
 #[derive(Clone, Debug)]
 pub(crate) struct SharedStore {
-    pub(crate) log: BTreeMap<Rc<str>, SharedMap<Id, StoredMessage>>,
+    pub(crate) log: SharedMap<Rc<str>, SharedMap<Id, StoredMessage>>,
     /// The number of live messages in the log. Cached because there may be many tombstones.
     live_count: u64,
     journal: Journal,
@@ -173,7 +172,9 @@ fn on_written(ctx: &Ctx, store: &mut SharedStore, out: &mut Effects) {
     let written = store.journal.finish_batch();
     let before = store.live_count;
     for JournalEntry { item, .. } in &written {
-        let log = store.log.entry(Rc::clone(&item.queue)).or_default();
+        let log = store
+            .log
+            .get_or_insert_with(Rc::clone(&item.queue), SharedMap::default);
         let is_live = |stored: &StoredMessage| stored.phase == MessagePhase::Live;
         store.live_count -= u64::from(log.get(&item.id).is_some_and(is_live));
         save_in(log, item);

@@ -34,7 +34,7 @@ pub(super) fn on_visibility_timeout(
     // The user may fire the timer early, in which case it must be armed again.
     broker.visibility_timer_us = None;
     let mut dead = Vec::new();
-    for queue_state in broker.queues.values_mut() {
+    broker.queues.update_active(|queue_state| {
         let expired: Vec<Id> = queue_state
             .visibility_deadlines()
             .filter_map(|(id, due_us)| (due_us <= cx.now_us).then_some(id))
@@ -44,7 +44,7 @@ pub(super) fn on_visibility_timeout(
                 dead.push(item);
             }
         }
-    }
+    });
     for item in dead {
         broker.save(cx, item, AfterWrite::DeadLetter, out);
     }
@@ -53,9 +53,9 @@ pub(super) fn on_visibility_timeout(
 pub(super) fn on_delay_timeout(cx: StepContext<'_, Queue>, broker: &mut Broker, out: &mut Effects) {
     // This timer may also have been fired early.
     broker.delay_timer_us = None;
-    for queue_state in broker.queues.values_mut() {
+    broker.queues.update_active(|queue_state| {
         let Some(mut owner_state) = queue_state.owner_state.take() else {
-            continue;
+            return;
         };
         owner_state.delayed.retain(|id, due_us| {
             if let Some(item) = queue_state.items.get(id)
@@ -71,7 +71,7 @@ pub(super) fn on_delay_timeout(cx: StepContext<'_, Queue>, broker: &mut Broker, 
             *due_us > cx.now_us
         });
         queue_state.owner_state = Some(owner_state);
-    }
+    });
 }
 
 /// Arms each timer for its earliest deadline.
@@ -90,7 +90,7 @@ pub(super) fn arm_timers(cx: StepContext<'_, Queue>, broker: &mut Broker, out: &
     let owner_states = || {
         broker
             .queues
-            .values()
+            .active()
             .filter_map(|queue_state| queue_state.owner_state.as_ref())
     };
     set_timer(
@@ -104,7 +104,7 @@ pub(super) fn arm_timers(cx: StepContext<'_, Queue>, broker: &mut Broker, out: &
     if !cx.ctx.setup.broken.no_redelivery {
         let deadlines = broker
             .queues
-            .values()
+            .active()
             .flat_map(QueueState::visibility_deadlines);
         let earliest_us = deadlines.map(|(_, due_us)| due_us).min();
         set_timer(
