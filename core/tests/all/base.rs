@@ -2,6 +2,7 @@
 
 mod clock;
 mod decode;
+mod digest_map;
 mod format;
 mod inline_string;
 mod json;

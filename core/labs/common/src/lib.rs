@@ -16,6 +16,7 @@ pub mod chips;
 pub mod client;
 pub mod deliveries;
 pub mod delivery_log;
+pub mod digest_map;
 pub mod display;
 pub mod episodes;
 pub mod exclusion;

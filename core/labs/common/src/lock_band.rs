@@ -5,6 +5,8 @@ use lightcone_trace::hints::{BandHint, Hue};
 
 /// With more locks, a band only counts them.
 const NAMED_LOCKS_MAX: usize = 3;
+/// A list of this many names is always longer than their count, so it is never shown.
+const LISTED_LOCKS_MAX: usize = 16;
 
 /// A name with its mode. Exclusive is the default, so it goes without saying.
 fn with_mode(name: &str, is_shared: bool) -> String {
@@ -16,11 +18,19 @@ fn with_mode(name: &str, is_shared: bool) -> String {
 }
 
 /// The band for the locks that a client holds and what it waits for, each as a name and whether the
-/// mode is shared.
-pub fn lock_band(held: &[(String, bool)], awaited: Option<(&str, bool)>) -> Option<BandHint> {
+/// mode is shared. `show` prepares a name for the diagram.
+pub fn lock_band<'a>(
+    held: impl Iterator<Item = (&'a str, bool)> + Clone,
+    awaited: Option<(&str, bool)>,
+    show: fn(&str) -> String,
+) -> Option<BandHint> {
+    let count = held.clone().count();
+    let shared_count = held.clone().filter(|(_, is_shared)| *is_shared).count();
+    let listed = held.take(LISTED_LOCKS_MAX);
+    let held = Vec::from_iter(listed.map(|(name, is_shared)| (show(name), is_shared)));
     // The mode follows the verb, because the name may be that of a client with another mode.
-    let awaited =
-        awaited.map(|(name, is_shared)| format!("{} for {name}", with_mode("waits", is_shared)));
+    let awaited = awaited
+        .map(|(name, is_shared)| format!("{} for {}", with_mode("waits", is_shared), show(name)));
     let list = held
         .iter()
         .map(|(name, _)| name.as_str())
@@ -34,10 +44,9 @@ pub fn lock_band(held: &[(String, bool)], awaited: Option<(&str, bool)>) -> Opti
     let names: Vec<String> = in_order
         .map(|(name, is_shared)| with_mode(name, *is_shared))
         .collect();
-    let shared_count = held.iter().filter(|(_, is_shared)| *is_shared).count();
     let holds = names
         .split_last()
-        .map(|(last, others)| match (names.len(), shared_count) {
+        .map(|(last, others)| match (count, shared_count) {
             (1, _) => format!("Holds {last}"),
             (..=NAMED_LOCKS_MAX, _) => format!("Holds {} and {last}", others.join(", ")),
             (count, 0) => format!("Holds {count} locks"),
@@ -45,7 +54,7 @@ pub fn lock_band(held: &[(String, bool)], awaited: Option<(&str, bool)>) -> Opti
         });
     let (hue, long, medium, short) = match (holds, awaited) {
         (None, None) => return None,
-        (Some(holds), None) if shared_count == held.len() => {
+        (Some(holds), None) if shared_count == count => {
             (Hue::Blue, holds, format!("Shares {list}"), "Shares")
         }
         (Some(holds), None) => (

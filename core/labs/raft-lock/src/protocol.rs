@@ -266,8 +266,8 @@ pub struct SessionStatus {
     /// Send time, on the client's clock, of the last message for which this leader renewed the
     /// lease.
     pub(crate) renewed_us: Option<u64>,
-    /// Token and acquisition count of each lock held. `None` if withheld (broken on purpose).
-    pub(crate) held_locks: Option<Rc<[(u32, u32)]>>,
+    /// `None` if withheld (broken on purpose).
+    pub(crate) held_locks: Option<locks::Grants>,
 }
 
 /// The body of a client's request.

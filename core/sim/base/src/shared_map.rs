@@ -100,6 +100,21 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
             .map(|(key, _)| key)
     }
 
+    /// The entries that `other` lacks or has with another value. Blocks that both share cost nothing.
+    pub fn entries_not_in<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a (K, V)>
+    where
+        V: PartialEq,
+    {
+        let is_shared = |block: &Arc<Vec<(K, V)>>| {
+            let (index, _) = other.locate(&block[0].0);
+            (other.blocks.get(index)).is_some_and(|same| Arc::ptr_eq(block, same))
+        };
+        let blocks = self.blocks.iter().filter(move |block| !is_shared(block));
+        blocks
+            .flat_map(|block| block.iter())
+            .filter(|(key, value)| other.get(key) != Some(value))
+    }
+
     pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where
         K: Borrow<Q>,

@@ -36,4 +36,14 @@ fn a_map_and_its_earlier_clones_behave_like_ordinary_maps() {
     // These are several blocks.
     assert!(clones.iter().any(|(map, _)| map.len() > 500));
     assert!(clones.iter().all(|(map, model)| map.iter().eq(model)));
+    for [(map, model), (later_map, later_model)] in clones.array_windows() {
+        let gone = model
+            .iter()
+            .filter(|(key, value)| later_model.get(key) != Some(value));
+        assert!(
+            (map.entries_not_in(later_map)
+                .map(|(key, value)| (key, value)))
+            .eq(gone)
+        );
+    }
 }

@@ -2,18 +2,18 @@
 
 use super::AppliedCursor;
 use crate::protocol::client::HeldLock;
+use crate::protocol::client::HeldLocks;
 use crate::protocol::locks::LockEffectKind;
 use crate::protocol::{Note, RaftLock, as_client, most_applied_server};
 use lightcone_lab_common::labels::quote_name;
 use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::collections::{BTreeMap, BTreeSet};
-use std::rc::Rc;
 
 /// The locks that one client thinks it holds.
 #[derive(Clone, Debug, Default)]
 struct ClientLockView {
-    held: Vec<(Rc<str>, HeldLock)>,
+    held: HeldLocks,
     /// The record that last changed `held`.
     changed_at: RecordId,
     /// The client was paused and has not taken a step since, so it cannot have noticed an expired
@@ -43,42 +43,33 @@ impl NoConflictingViews {
         client: NodeId,
     ) -> Option<RuleViolation> {
         let own_view = self.views.get(&client).filter(|view| !view.paused)?;
-        let valid_locks = |client: NodeId, view: &ClientLockView| -> Vec<(Rc<str>, HeldLock)> {
-            view.held
-                .iter()
-                .filter(|(_, held)| self.aborted_tokens.get(&client) < Some(&held.token))
-                .cloned()
-                .collect()
-        };
-        let own_locks = valid_locks(client, own_view);
+        let is_valid =
+            |client: NodeId, held: &HeldLock| self.aborted_tokens.get(&client) < Some(&held.token);
         for (&other, other_view) in self
             .views
             .iter()
             .filter(|(other, view)| **other != client && !view.paused)
         {
-            for (resource, HeldLock { mode, token, .. }) in valid_locks(other, other_view) {
-                let conflict = own_locks.iter().find(|(own_resource, own)| {
-                    *own_resource == resource && !own.mode.is_compatible_with(mode)
-                });
-                let Some((
-                    _,
-                    HeldLock {
-                        mode: own_mode,
-                        token: own_token,
-                        ..
-                    },
-                )) = conflict
-                else {
+            let fewer = std::cmp::min_by_key(&own_view.held, &other_view.held, |held| held.len());
+            for resource in fewer.keys() {
+                let both = (own_view.held.get(resource)).zip(other_view.held.get(resource));
+                let Some((own, others)) = both.filter(|(own, others)| {
+                    is_valid(client, own)
+                        && is_valid(other, others)
+                        && !own.mode.is_compatible_with(others.mode)
+                }) else {
                     continue;
                 };
                 let client = cx.ctx.name(client);
                 let other = cx.ctx.name(other);
                 let explain = format!(
-                    "{client} believes it holds {resource} ({}, token {own_token}), but so does \
-                     {other} ({}, token {token}).",
-                    own_mode.name(),
-                    mode.name(),
-                    resource = quote_name(&resource)
+                    "{client} believes it holds {resource} ({}, token {}), but so does \
+                     {other} ({}, token {}).",
+                    own.mode.name(),
+                    own.token,
+                    others.mode.name(),
+                    others.token,
+                    resource = quote_name(resource)
                 );
                 let events = BTreeSet::from([own_view.changed_at, other_view.changed_at]);
                 return Some(RuleViolation {
@@ -171,9 +162,9 @@ impl Check<RaftLock> for ClientsAgree {
             .zip(processes)
             .filter_map(|(node, process)| Some((node, as_client(process)?)))
         {
-            let granted = machine.held_tokens(node, client.session());
-            for (resource, HeldLock { mode, token, .. }) in &client.held {
-                if granted.iter().all(|(held, _)| held != token) {
+            let granted = machine.grants(node, client.session());
+            for (resource, HeldLock { mode, token, .. }) in client.held.iter() {
+                if granted.values().all(|(held, _)| held != token) {
                     let name = cx.ctx.name(node);
                     let mode = mode.name();
                     let explain = format!(

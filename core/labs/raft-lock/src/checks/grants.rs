@@ -2,9 +2,11 @@
 
 use super::replies::Service;
 use super::{AppliedCursor, applied_entry, effect_text};
+use crate::protocol::client::HeldLocks;
 use crate::protocol::locks::{LockEffect, LockEffectKind};
 use crate::protocol::note::{HeldLocksNote, LockChange};
 use crate::protocol::{Ctx, Mode, Note, RaftLock};
+use lightcone_base::shared_map::SharedMap;
 use lightcone_lab_common::exclusion::{GrantError, Holder, LockTracker};
 use lightcone_lab_common::labels::quote_name;
 use lightcone_protocol::{Check, CheckContext, RuleViolation, table_as};
@@ -158,25 +160,25 @@ impl Check<RaftLock> for NoNeedlessAbort {
     }
 }
 
-/// A grant that its client knows about.
-#[derive(Clone, Debug)]
-struct KnownGrant {
-    resource: Rc<str>,
-    /// The record in which the client learned of it.
-    reported_at: RecordId,
+/// The grants that a client knows about.
+#[derive(Clone, Debug, Default)]
+struct KnownGrants {
+    held: HeldLocks,
+    /// For each token, the record in which the client learned of it.
+    reported_at: SharedMap<u32, RecordId>,
 }
 
 /// A grant reported to a client lasts until the client releases it, is aborted or loses its lease.
 #[derive(Clone, Debug, Default)]
 pub(super) struct GrantsSurvive {
-    /// Each client's grants, by token.
-    grants: BTreeMap<NodeId, BTreeMap<u32, KnownGrant>>,
+    grants: BTreeMap<NodeId, KnownGrants>,
 }
 
 impl GrantsSurvive {
     /// Checks an effect of a duplicate command.
     fn on_duplicate(&self, ctx: &Ctx, id: RecordId, effect: &LockEffect) -> Option<RuleViolation> {
-        let grant = self.grants.get(&effect.client)?.get(&effect.token)?;
+        let known = self.grants.get(&effect.client)?;
+        let reported_at = *known.reported_at.get(&effect.token)?;
         (effect.kind == LockEffectKind::Released).then(|| RuleViolation {
             explain: format!(
                 "{} with a stale request: it predates the grant with token {}, which the client \
@@ -184,7 +186,7 @@ impl GrantsSurvive {
                 effect_text(ctx, effect),
                 effect.token
             ),
-            events: vec![grant.reported_at, id],
+            events: vec![reported_at, id],
         })
     }
 
@@ -197,31 +199,36 @@ impl GrantsSurvive {
         belief: &HeldLocksNote,
     ) -> Option<RuleViolation> {
         let client = record.node;
-        let grants = self.grants.entry(client).or_default();
-        let mut dropped = std::mem::take(grants);
-        for (resource, held) in &belief.held {
-            let grant = dropped.remove(&held.token).unwrap_or_else(|| KnownGrant {
-                resource: Rc::clone(resource),
-                reported_at: id,
-            });
-            grants.insert(held.token, grant);
+        let known = self.grants.entry(client).or_default();
+        let before = std::mem::replace(&mut known.held, belief.held.clone());
+        let mut dropped = BTreeMap::new();
+        for (resource, held) in before.entries_not_in(&belief.held) {
+            let reported_at = known.reported_at.remove(&held.token);
+            dropped.insert(held.token, (resource, reported_at.unwrap_or(id)));
         }
-        if belief.change == LockChange::Released
+        // A grant whose count has changed is in both lists.
+        for (_, held) in belief.held.entries_not_in(&before) {
+            let reported_at = dropped.remove(&held.token).map_or(id, |(_, at)| at);
+            known.reported_at.insert(held.token, reported_at);
+        }
+        if dropped.is_empty()
+            || belief.change == LockChange::Released
             || service.has_lease_run_out(ctx, client, record.at_us)
         {
             return None;
         }
 
-        let mut held = service.model.grants(client);
-        let (token, grant) = held.find_map(|claim| dropped.get_key_value(&claim.token))?;
+        let mut held = service.model.clients.get(&client)?.grants.values();
+        let (token, &(resource, reported_at)) =
+            held.find_map(|(token, _)| dropped.get_key_value(token))?;
         let explain = format!(
             "{} has to give up {} (token {token}), although no entry has released or revoked it.",
             ctx.name(client),
-            quote_name(&grant.resource)
+            quote_name(resource)
         );
         Some(RuleViolation {
             explain,
-            events: vec![grant.reported_at, id],
+            events: vec![reported_at, id],
         })
     }
 }

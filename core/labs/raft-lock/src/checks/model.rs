@@ -4,8 +4,9 @@
 //! It shares no code with the state machine. It takes only the choice of victims from there, and
 //! says whether the deadlock policy allows that choice.
 
-use crate::protocol::locks::{Age, DeadlockPolicy, LockEffectKind, LockSettings};
+use crate::protocol::locks::{Age, DeadlockPolicy, Grants, LockEffectKind, LockSettings};
 use crate::protocol::{AppliedEntry, Command, CommandId, Index, Mode, Outcome};
+use lightcone_lab_common::digest_map::DigestMap;
 use lightcone_trace::{NodeId, RecordId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -82,6 +83,7 @@ pub(super) struct ModelClient {
     pub(super) transaction: Option<Transaction>,
     /// The locks that it holds or awaits.
     claims: BTreeSet<Rc<str>>,
+    pub(super) grants: Grants,
     pub(super) last_command: Option<Executed>,
     pub(super) last_duplicate: Option<Duplicate>,
     pub(super) last_abort: Option<RecordId>,
@@ -104,9 +106,13 @@ pub(super) struct Deviations {
     pub(super) needless_victim: Option<NodeId>,
 }
 
+/// The client, mode, token and count of each lock's holders and waiters.
+pub(super) type TableRows = DigestMap<Rc<str>, Vec<(NodeId, Mode, u32, u32)>>;
+
 #[derive(Clone, Debug, Default)]
 pub(super) struct LockModel {
-    pub(super) locks: BTreeMap<Rc<str>, ModelLock>,
+    locks: BTreeMap<Rc<str>, ModelLock>,
+    pub(super) rows: TableRows,
     pub(super) clients: BTreeMap<NodeId, ModelClient>,
     last_token: u32,
 }
@@ -174,11 +180,20 @@ impl LockModel {
         })
     }
 
-    /// A client's grants, in the order of the locks' names.
-    pub(super) fn grants(&self, client: NodeId) -> impl Iterator<Item = &Claim> {
-        let claims = self.clients.get(&client).map(|known| &known.claims);
-        let names = claims.into_iter().flatten();
-        names.filter_map(move |name| self.locks.get(name)?.holder(client))
+    /// Updates what replies are compared with, after a client's claim has changed.
+    fn publish(&mut self, client: NodeId, name: &Rc<str>) {
+        let lock = self.locks.get(name);
+        let holders = lock.map_or_default(|lock| &lock.holders[..]);
+        for client in holders.iter().map(|claim| claim.client).chain([client]) {
+            let grant = lock.and_then(|lock| lock.holder(client));
+            let grants = &mut self.clients.entry(client).or_default().grants;
+            grants.set(name, grant.map(|claim| (claim.token, claim.count)));
+        }
+        let rows = lock.map(|lock| {
+            let claims = lock.holders.iter().chain(&lock.queue);
+            Vec::from_iter(claims.map(|c| (c.client, c.mode, c.token, c.count)))
+        });
+        self.rows.set(name, rows);
     }
 
     fn open_session(&mut self, client: NodeId, session: u32) {
@@ -222,9 +237,15 @@ impl LockModel {
                     since_us: at_us,
                 });
                 known.claims.insert(Rc::clone(resource));
-                self.acquire(call.client, resource, *mode)
+                let outcome = self.acquire(call.client, resource, *mode);
+                self.publish(call.client, resource);
+                outcome
             }
-            Command::Release { call, resource } => self.release(rules, call.client, resource),
+            Command::Release { call, resource } => {
+                let outcome = self.release(rules, call.client, resource);
+                self.publish(call.client, resource);
+                outcome
+            }
             _ => unreachable!("clients only acquire and release"),
         }
     }
@@ -274,6 +295,7 @@ impl LockModel {
     fn end_transaction(&mut self, client: NodeId) {
         for name in self.client(client).claims.clone() {
             self.remove_claim(client, &name);
+            self.publish(client, &name);
         }
     }
 

@@ -3,11 +3,12 @@
 //! The order of the log is the order of the linearization, and an entry takes effect when the first
 //! server applies it. So no search for an order is needed.
 
-use super::model::{Deviations, LockModel};
+use super::model::{Deviations, LockModel, TableRows};
 use super::{AppliedCursor, applied_entry};
+use crate::protocol::locks::Grants;
 use crate::protocol::{
-    ClientReply, ClientReplyNote, Command, Ctx, Index, Job, LockTable, Message, Mode, Note,
-    Outcome, RaftLock,
+    ClientReply, ClientReplyNote, Command, Ctx, Index, Job, LockTable, Message, Note, Outcome,
+    RaftLock,
 };
 use lightcone_base::shared_vec::SharedVec;
 use lightcone_lab_common::labels::quote_name;
@@ -15,7 +16,6 @@ use lightcone_protocol::{Check, CheckContext, RuleViolation, table_as};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
 use std::any::Any;
 use std::collections::BTreeMap;
-use std::hash::{DefaultHasher, Hash, Hasher};
 
 /// A client's session as its own messages show it.
 #[derive(Clone, Copy, Debug, Default)]
@@ -92,23 +92,26 @@ impl Service {
             .filter(|told| told.index == self.cursor.index)?;
         let known = self.model.clients.get(&client);
         let is_open = !has_ended && known.is_some_and(|known| known.session == *session);
-        let grants = || self.model.grants(client).filter(|_| is_open);
+        let none = Grants::default();
+        let grants = known
+            .filter(|_| is_open)
+            .map_or(&none, |known| &known.grants);
         if let ClientReply::Outcome(Outcome::Granted(token)) = answer
-            && grants().all(|grant| grant.token != *token)
+            && grants.values().all(|(held, _)| held != token)
         {
             return Some(format!(
                 "that it holds a lock with token {token}, but it does not"
             ));
         }
 
-        let listed = status.held_locks.as_deref()?;
-        if grants()
-            .map(|g| (g.token, g.count))
-            .eq(listed.iter().copied())
-        {
+        let listed = status.held_locks.as_ref()?;
+        if grants.digest() == listed.digest() {
             return None;
         }
-        let has_right_tokens = grants().map(|g| g.token).eq(listed.iter().map(|l| l.0));
+        let has_right_tokens = grants
+            .values()
+            .map(|g| g.0)
+            .eq(listed.values().map(|l| l.0));
         if has_right_tokens && known.is_some_and(|known| known.last_duplicate.is_some()) {
             self.miscounted_client = Some(client);
             return None;
@@ -230,32 +233,18 @@ impl Check<RaftLock> for Service {
 pub(super) struct ReadLinearizable {
     /// Each increase of the highest commit index on any server, with its record.
     commits: SharedVec<(RecordId, Index)>,
-    /// The digest of the model's table after each entry.
+    /// The digest of the model's table after each entry, so that earlier tables need not be kept.
     digests: SharedVec<u64>,
 }
 
-/// A holder or a waiter of a lock: its client, mode, token and count.
-type Row<'a> = (&'a str, NodeId, Mode, u32, u32);
-
-/// Stands for a table, so that earlier tables need not be kept.
-fn digest<'a>(rows: impl Iterator<Item = Row<'a>>) -> u64 {
-    let mut hasher = DefaultHasher::new();
-    rows.for_each(|row| row.hash(&mut hasher));
-    hasher.finish()
-}
-
-fn model_digest(model: &LockModel) -> u64 {
-    digest(model.locks.iter().flat_map(|(name, lock)| {
-        let claims = lock.holders.iter().chain(&lock.queue);
-        claims.map(|c| (&**name, c.client, c.mode, c.token, c.count))
-    }))
-}
-
 fn table_digest(table: &LockTable) -> u64 {
-    digest(table.resources.iter().flat_map(|(name, lock)| {
-        let holders = (lock.holders.iter()).map(|h| (&**name, h.client, h.mode, h.token, h.count));
-        holders.chain(lock.queue.iter().map(|w| (&**name, w.client, w.mode, 0, 0)))
-    }))
+    let mut rows = TableRows::default();
+    for (name, lock) in &table.resources {
+        let holders = (lock.holders.iter()).map(|h| (h.client, h.mode, h.token, h.count));
+        let waiters = lock.queue.iter().map(|w| (w.client, w.mode, 0, 0));
+        rows.set(name, Some(holders.chain(waiters).collect()));
+    }
+    rows.digest()
 }
 
 impl Check<RaftLock> for ReadLinearizable {
@@ -269,7 +258,7 @@ impl Check<RaftLock> for ReadLinearizable {
         if let Some(applied) = applied_entry(cx, record) {
             let service = table_as::<Service>(table);
             if service.executed.is_some() {
-                self.digests.push(model_digest(&service.model));
+                self.digests.push(service.model.rows.digest());
             }
             let last = self.commits.len().checked_sub(1);
             if applied.commit > last.map_or(0, |last| self.commits.at(last).1) {
@@ -302,7 +291,7 @@ impl Check<RaftLock> for ReadLinearizable {
 
         let expected = match (read.index as usize).checked_sub(1) {
             Some(position) => self.digests.get(position).copied(),
-            None => Some(model_digest(&LockModel::default())),
+            None => Some(TableRows::default().digest()),
         };
         (expected != Some(table_digest(&read.machine))).then(|| RuleViolation {
             explain: format!(

@@ -168,7 +168,7 @@ fn client_card(me: NodeId, client: &Client, most_applied: Option<&Server>) -> Ca
     let mut shown = LockClient::default();
     // A server that is behind the client cannot tell whether a lock is lost.
     let witness = most_applied.filter(|server| server.applied >= client.known_index);
-    for (name, held) in &client.held {
+    for (name, held) in client.held.iter() {
         let is_stale = witness.is_some_and(|server| {
             let resource = server.machine.resources.get(name);
             resource.is_none_or(|resource| resource.holder(me).is_none())

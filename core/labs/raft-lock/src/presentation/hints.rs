@@ -6,6 +6,7 @@ mod logs;
 mod plumbing;
 
 use super::labels;
+use crate::protocol::client::HeldLocks;
 use crate::protocol::locks::committed::CommittedLocks;
 use crate::protocol::note::LockChange;
 use crate::protocol::{
@@ -65,11 +66,6 @@ impl Claim {
             is_shared: mode == Mode::Shared,
         }
     }
-
-    /// Whether holding this lock satisfies `wanted`. An exclusive lock satisfies both modes.
-    fn covers(&self, wanted: &Claim) -> bool {
-        self.lock == wanted.lock && (wanted.is_shared || !self.is_shared)
-    }
 }
 
 /// The entries that were committed at the same time. They share a callout.
@@ -111,7 +107,7 @@ pub(crate) struct Hints {
     /// The last entries that were sent on each link, by sender and receiver.
     appends: BTreeMap<(NodeId, NodeId), Append>,
     /// The locks that each client believes it holds.
-    held: BTreeMap<NodeId, Vec<Claim>>,
+    held: BTreeMap<NodeId, HeldLocks>,
     /// The lock that each client waits for.
     awaited: BTreeMap<NodeId, Claim>,
     /// Those of the current record.
@@ -357,43 +353,30 @@ impl Hints {
         let changes_wait = self.track_wait(cx);
         let held = self.held.entry(client).or_default();
         match cx.note() {
-            Some(Note::Believes(locks)) => {
-                *held = locks
-                    .held
-                    .iter()
-                    .map(|(name, lock)| Claim::new(name, lock.mode))
-                    .collect()
-            }
+            Some(Note::Believes(locks)) => held.clone_from(&locks.held),
             _ if cx.record.kind == RecordKind::Crash => held.clear(),
             _ if cx.changes_band || changes_wait => {}
             _ => return,
         }
 
         // Re-entering a lock is no wait, but upgrading it is.
-        let awaited = self
-            .awaited
-            .get(&client)
-            .filter(|wanted| !held.iter().any(|claim| claim.covers(wanted)));
-        let label = |claim: &Claim| (diagram_name(&claim.lock), claim.is_shared);
-        let held_labels: Vec<_> = held.iter().map(label).collect();
-        let awaited_label = awaited.map(label);
+        let is_held = |wanted: &Claim| {
+            let lock = held.get(&wanted.lock);
+            lock.is_some_and(|lock| wanted.is_shared || lock.mode == Mode::Exclusive)
+        };
+        let awaited = self.awaited.get(&client).filter(|wanted| !is_held(wanted));
         let band = lock_band(
-            &held_labels,
-            awaited_label
-                .as_ref()
-                .map(|(name, is_shared)| (name.as_str(), *is_shared)),
+            (held.iter()).map(|(name, lock)| (&**name, lock.mode == Mode::Shared)),
+            awaited.map(|claim| (&*claim.lock, claim.is_shared)),
+            diagram_name,
         );
         hints.push(Hint::Band(client, self.false_belief_band(client).or(band)));
     }
 
     /// The band of a client that has not learnt yet that it has lost a lock.
     fn false_belief_band(&self, client: NodeId) -> Option<BandHint> {
-        let lost = self
-            .held
-            .get(&client)?
-            .iter()
-            .filter(|claim| !self.locks.holds(client, &claim.lock));
-        let names: Vec<String> = lost.map(|claim| diagram_name(&claim.lock)).collect();
+        let lost = self.locks.not_held(client, self.held.get(&client)?);
+        let names = Vec::from_iter(lost.into_iter().map(diagram_name));
         let locks = match names.len() {
             0 => return None,
             1 | 2 => names.join(" and "),

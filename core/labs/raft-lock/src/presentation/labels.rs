@@ -308,7 +308,7 @@ fn describe_append_reply(
 fn write_session_status(status: &SessionStatus, data: &mut JsonObject) {
     data.int("applied", status.index);
     if let Some(holds) = &status.held_locks {
-        data.list("holds", holds.iter().map(|(token, _)| token.to_string()));
+        data.list("holds", holds.values().map(|(token, _)| token.to_string()));
     }
     if let Some(us) = status.renewed_us {
         data.int("renewed_us", us);

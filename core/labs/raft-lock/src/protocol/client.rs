@@ -18,9 +18,9 @@ use super::{
 };
 use borsh::BorshSerialize;
 use lightcone_lab_common::client::{JobQueue, ServerPicker};
+use lightcone_lab_common::digest_map::DigestMap;
 use lightcone_protocol::Input;
 use lightcone_trace::{NodeId, RecordId};
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 /// Maximum number of consecutive grants that arrive after the lease may have expired. Beyond this,
@@ -77,7 +77,7 @@ impl ActiveJob {
 }
 
 /// A client's view of a lock it holds.
-#[derive(Clone, Copy, Debug, BorshSerialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize)]
 pub(crate) struct HeldLock {
     pub(crate) mode: Mode,
     /// The fencing token.
@@ -85,6 +85,9 @@ pub(crate) struct HeldLock {
     /// How many acquisitions have not been released yet.
     pub(crate) count: u32,
 }
+
+/// The locks that a client thinks it holds, by name.
+pub(crate) type HeldLocks = DigestMap<Rc<str>, HeldLock, true>;
 
 /// A client's volatile state.
 #[derive(Clone, Debug)]
@@ -99,7 +102,7 @@ pub(crate) struct Client {
     /// Waiting jobs, each with an optional server to try first.
     pub(crate) jobs: JobQueue<(Job, Option<NodeId>)>,
     /// The locks that the client thinks it holds.
-    pub(crate) held: BTreeMap<Rc<str>, HeldLock>,
+    pub(crate) held: HeldLocks,
     /// The server to which the current request was last sent.
     asked_server: NodeId,
     keep_alive_armed: bool,
@@ -128,7 +131,7 @@ pub(crate) fn boot(ctx: &Ctx, me: NodeId, disk: &Disk, out: &mut Effects) -> Cli
         leader: ServerPicker::new(ctx.setup.servers.for_attempt(me, 0)),
         active_job: None,
         jobs: JobQueue::new(disk.serial),
-        held: BTreeMap::new(),
+        held: HeldLocks::default(),
         asked_server: 0,
         keep_alive_armed: false,
         keep_alive_unanswered: false,
@@ -224,13 +227,8 @@ pub(crate) fn step(
     arm_keep_alive(ctx, client, out);
     update_lease_timer(ctx, client, out);
     if let Some(change) = client.lock_change.take() {
-        let held = client
-            .held
-            .iter()
-            .map(|(resource, held)| (Rc::clone(resource), *held))
-            .collect();
         let note = HeldLocksNote {
-            held,
+            held: client.held.clone(),
             change,
             acquisition_us: client.acquisition_us.take(),
         };
@@ -362,7 +360,7 @@ fn send_request(ctx: &Ctx, client: &mut Client, out: &mut Effects) {
 /// client gets a reply. With `counted_release`, only the last release drops the lock. Retries are
 /// not counted.
 fn drop_lock(ctx: &Ctx, client: &mut Client, resource: &Rc<str>) {
-    let (Some(active_job), Some(held)) = (&mut client.active_job, client.held.get_mut(resource))
+    let (Some(active_job), Some(&held)) = (&mut client.active_job, client.held.get(resource))
     else {
         return;
     };
@@ -371,9 +369,11 @@ fn drop_lock(ctx: &Ctx, client: &mut Client, resource: &Rc<str>) {
     }
     active_job.released_serial = Some(client.jobs.serial);
     active_job.token = held.token;
-    held.count -= 1;
-    if held.count == 0 || !ctx.setup.locks.counted_release {
-        client.held.remove(resource);
+    let count = held.count - 1;
+    if count > 0 && ctx.setup.locks.counted_release {
+        client.held.set(resource, Some(HeldLock { count, ..held }));
+    } else {
+        client.held.set(resource, None);
         client.lock_change = Some(LockChange::Released);
     }
 }
@@ -394,12 +394,17 @@ fn apply_session_status(client: &mut Client, session_status: &SessionStatus) {
     let Some(holds) = &session_status.held_locks else {
         return;
     };
+    // Both are in the order of the locks' names, so one pass shows that nothing is lost.
+    let mut listed = holds.values();
+    if (client.held.values()).all(|held| listed.any(|(token, _)| *token == held.token)) {
+        return;
+    }
     let before = client.held.len();
-    let mut tokens = Vec::from_iter(holds.iter().map(|(token, _)| *token));
+    let mut tokens = Vec::from_iter(holds.values().map(|(token, _)| *token));
     tokens.sort_unstable();
     client
         .held
-        .retain(|_, held| tokens.binary_search(&held.token).is_ok());
+        .retain(|held| tokens.binary_search(&held.token).is_ok());
     if client.held.len() < before {
         client.lock_change = Some(LockChange::Revoked {
             index: session_status.index,
@@ -479,7 +484,7 @@ fn on_reply(
         ClientReply::Alive => {}
         ClientReply::Gone(tokens) => {
             let before = client.held.len();
-            client.held.retain(|_, held| !tokens.contains(&held.token));
+            client.held.retain(|held| !tokens.contains(&held.token));
             if client.held.len() < before {
                 client.lock_change = Some(LockChange::Revoked {
                     index: client.known_index,
@@ -547,17 +552,14 @@ fn on_outcome(
             });
             // Prefer the leader's count: an upgrade has a new token, so `apply_session_status` may
             // already have dropped the old grant and its count.
-            let holds = session_status
-                .and_then(|session_status| session_status.held_locks.as_deref())
-                .unwrap_or_default();
-            let count = holds
-                .iter()
-                .find(|(held, _)| *held == token)
+            let count = session_status
+                .and_then(|session_status| session_status.held_locks.as_ref()?.get(&resource))
+                .filter(|(held, _)| *held == token)
                 .map_or(before.count + 1, |(_, count)| *count);
             let mode = mode.max(before.mode);
             client
                 .held
-                .insert(resource, HeldLock { mode, token, count });
+                .set(&resource, Some(HeldLock { mode, token, count }));
 
             active_job.token = token;
             let us = out.now_us() - active_job.command_started_us;

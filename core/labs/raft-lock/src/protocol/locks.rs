@@ -13,6 +13,7 @@ pub(crate) mod deadlock;
 use super::{Command, CommandId, Index};
 use borsh::BorshSerialize;
 use deadlock::WaitEdge;
+use lightcone_lab_common::digest_map::DigestMap;
 use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
@@ -195,6 +196,9 @@ impl Resource {
     }
 }
 
+/// The token and acquisition count of each lock that a client holds.
+pub(crate) type Grants = DigestMap<Rc<str>, (u32, u32)>;
+
 /// The state machine's record of a client.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub(crate) struct Session {
@@ -209,6 +213,9 @@ pub(crate) struct Session {
     pub(crate) transaction_start: Option<Index>,
     /// The locks that the client holds or waits for.
     pub(crate) claims: BTreeSet<Rc<str>>,
+    /// Follows from the claims. It is kept because every reply lists it.
+    #[borsh(skip)]
+    pub(crate) grants: Grants,
 }
 
 /// The state machine's reply to a command of a client's current session.
@@ -307,23 +314,33 @@ impl LockTable {
                 }
             }
         }
+
+        // Only a change of the count has no effect.
+        if let Command::Acquire { call, resource, .. } | Command::Release { call, resource } =
+            command
+        {
+            self.update_grant(call.client, resource);
+        }
+        for effect in &result.effects {
+            self.update_grant(effect.client, &effect.resource);
+        }
         result
     }
 
-    /// Token and acquisition count of each lock that a session holds, sorted by lock name.
-    pub(crate) fn held_tokens(&self, client: NodeId, session: u32) -> Vec<(u32, u32)> {
-        let record = self
-            .sessions
+    fn update_grant(&mut self, client: NodeId, name: &Rc<str>) {
+        if let Some(record) = self.sessions.get_mut(&client) {
+            let lock = (self.resources.get(name)).filter(|_| record.claims.contains(name));
+            let holder = lock.and_then(|lock| lock.holder(client));
+            let grant = holder.map(|holder| (holder.token, holder.count));
+            record.grants.set(name, grant);
+        }
+    }
+
+    pub(crate) fn grants(&self, client: NodeId, session: u32) -> Grants {
+        self.sessions
             .get(&client)
-            .filter(|record| record.number == session && !record.ended);
-        let locks = record
-            .into_iter()
-            .flat_map(|record| &record.claims)
-            .filter_map(|name| self.resources.get(name));
-        locks
-            .filter_map(|lock| lock.holder(client))
-            .map(|holder| (holder.token, holder.count))
-            .collect()
+            .filter(|record| record.number == session && !record.ended)
+            .map_or_default(|record| record.grants.clone())
     }
 
     fn session_entry(&mut self, client: NodeId, session: u32) -> &mut Session {
@@ -334,6 +351,7 @@ impl LockTable {
             outcome: Outcome::Registered,
             transaction_start: None,
             claims: BTreeSet::new(),
+            grants: Grants::default(),
         })
     }
 

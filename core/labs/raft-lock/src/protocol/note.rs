@@ -1,6 +1,6 @@
 //! Notes on events, from which labels, `data` and explanations are derived.
 
-use super::client::HeldLock;
+use super::client::HeldLocks;
 use super::locks::{CommandReply, LockEffect};
 use super::log::LogEnd;
 use super::{Config, Conflict, Entry, Index, Job, Outcome, Snapshot, Term};
@@ -52,7 +52,7 @@ pub enum Note {
 /// The locks that a client thinks it holds, recorded whenever they change.
 #[derive(Clone, Debug, BorshSerialize)]
 pub struct HeldLocksNote {
-    pub(crate) held: Vec<(Rc<str>, HeldLock)>,
+    pub(crate) held: HeldLocks,
     pub(crate) change: LockChange,
     /// The time from request to grant. `change` lacks it if the client releases a lock in the same
     /// step.

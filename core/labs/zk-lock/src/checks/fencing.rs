@@ -109,7 +109,7 @@ pub(super) struct FileModel {
 impl FileModel {
     pub(super) fn new(ctx: &Ctx) -> FileModel {
         let mut lines = SharedVec::default();
-        lines.extend(&ctx.setup.initial_lines);
+        lines.extend(&Vec::from_iter(ctx.setup.initial_lines.values().cloned()));
         FileModel {
             counter: ctx.setup.initial_counter,
             lines,
@@ -226,9 +226,9 @@ impl Check<ZkLock> for FileModel {
     ) -> Option<RuleViolation> {
         let disk = processes[usize::from(cx.ctx.setup.file_node())].durable;
         let file = disk.file.as_ref()?;
-        let lines = file.text(file.lines.clone());
+        let lines = &file.lines;
         let line = (0..lines.len().max(self.lines.len()))
-            .find(|&line| lines.get(line) != self.lines.get(line))?;
+            .find(|&line| lines.get(&(line as u32)) != self.lines.get(line))?;
         let explain = format!(
             "Line {} of the file is not what the accepted writes should have left there.",
             line + 1

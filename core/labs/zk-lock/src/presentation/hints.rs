@@ -297,7 +297,9 @@ impl Hints {
             .zip(self.watched.get(&cx.record.node));
         let awaited =
             awaited.map(|(claim, ahead)| (cx.ctx.name(*ahead), claim.mode == LockMode::Shared));
-        lock_band(&held, awaited).unwrap_or_else(|| BandHint::new(Hue::Amber, &["Waits"]))
+        let held = held.iter().map(|(name, is_shared)| (&**name, *is_shared));
+        lock_band(held, awaited, str::to_owned)
+            .unwrap_or_else(|| BandHint::new(Hue::Amber, &["Waits"]))
     }
 
     fn track_lock(&mut self, cx: &Cx<'_>, lock: &LockNote, hints: &mut Vec<Hint>) {

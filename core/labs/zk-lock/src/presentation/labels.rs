@@ -89,7 +89,7 @@ pub(crate) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
             match verdict {
                 AccessResult::Accepted { counter, lines } => {
                     data.text("result", "accepted").int("value", *counter);
-                    data.list("lines", lines.iter().map(|line| quote(line)));
+                    data.list("lines", lines.values().map(|line| quote(line)));
                     format!("ok, counter {counter}")
                 }
                 AccessResult::Rejected { highest } => {

@@ -14,10 +14,13 @@ use super::{Effects, Message, Note, Setup, Write, ZkLock, Zxid};
 use borsh::BorshSerialize;
 use lightcone_base::shared_map::SharedMap;
 use lightcone_base::shared_vec::SharedVec;
+use lightcone_lab_common::digest_map::DigestMap;
 use lightcone_protocol::Input;
 use lightcone_trace::NodeId;
-use std::ops::Range;
 use std::rc::Rc;
+
+/// The file's text, which every reply carries.
+pub(crate) type Lines = DigestMap<u32, Rc<str>>;
 
 /// An operation on the file.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
@@ -60,15 +63,8 @@ pub struct FileRequest {
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub enum AccessResult {
     /// Holds the file's contents after the access.
-    Accepted { counter: u64, lines: Rc<[Rc<str>]> },
+    Accepted { counter: u64, lines: Lines },
     /// The file has already seen a higher token.
-    Rejected { highest: Zxid },
-}
-
-/// An [`AccessResult`] as the file keeps it, without a copy of the text.
-#[derive(Clone, Debug)]
-enum StoredResult {
-    Accepted { counter: u64, lines: Range<usize> },
     Rejected { highest: Zxid },
 }
 
@@ -87,47 +83,27 @@ pub(crate) struct AccessLogEntry {
 #[derive(Clone, Debug)]
 pub struct File {
     pub(crate) counter: u64,
-    /// Every line ever written. `lines` is the range that makes up the current text.
-    written: SharedVec<Rc<str>>,
-    pub(crate) lines: Range<usize>,
+    pub(crate) lines: Lines,
     /// The fence: accesses with a lower token are rejected.
     pub(crate) fence: Zxid,
     /// The highest token ever seen, including those that broken fencing ignores.
     highest_token: Zxid,
     /// Sequence number and result of the last access with each token.
-    last_results: SharedMap<Zxid, (u32, StoredResult)>,
+    last_results: SharedMap<Zxid, (u32, AccessResult)>,
     /// The access log.
     pub(crate) access_log: SharedVec<AccessLogEntry>,
 }
 
 impl File {
     pub(crate) fn new(setup: &Setup) -> File {
-        let mut written = SharedVec::default();
-        written.extend(&setup.initial_lines);
         let fence = Zxid::default();
         File {
             counter: setup.initial_counter,
-            lines: 0..written.len(),
-            written,
+            lines: setup.initial_lines.clone(),
             fence,
             highest_token: fence,
             last_results: SharedMap::default(),
             access_log: SharedVec::default(),
-        }
-    }
-
-    /// The text of a range of lines.
-    pub(crate) fn text(&self, lines: Range<usize>) -> Rc<[Rc<str>]> {
-        lines.map(|line| Rc::clone(self.written.at(line))).collect()
-    }
-
-    fn reply(&self, result: StoredResult) -> AccessResult {
-        match result {
-            StoredResult::Accepted { counter, lines } => AccessResult::Accepted {
-                counter,
-                lines: self.text(lines),
-            },
-            StoredResult::Rejected { highest } => AccessResult::Rejected { highest },
         }
     }
 
@@ -142,18 +118,15 @@ impl File {
         match file_op {
             FileOp::Read => {}
             FileOp::SetCounter(value) => self.counter = *value,
-            FileOp::Append(text) => self.lines.end = self.written.push(Rc::clone(text)) + 1,
-            FileOp::Replace(text) => {
-                let line = self.written.push(Rc::clone(text));
-                self.lines = line..line + 1;
-            }
+            FileOp::Append(text) => self.lines.push(Rc::clone(text)),
+            FileOp::Replace(text) => self.lines = Lines::from_iter([Rc::clone(text)]),
         }
     }
 
     /// Applies or rejects a new access.
-    fn handle_access(&mut self, setup: &Setup, access: &FileRequest) -> StoredResult {
+    fn handle_access(&mut self, setup: &Setup, access: &FileRequest) -> AccessResult {
         if self.is_stale(setup, access) {
-            return StoredResult::Rejected {
+            return AccessResult::Rejected {
                 highest: self.fence,
             };
         }
@@ -161,7 +134,7 @@ impl File {
             self.fence = self.fence.max(access.token);
         }
         self.apply(&access.op);
-        StoredResult::Accepted {
+        AccessResult::Accepted {
             counter: self.counter,
             lines: self.lines.clone(),
         }
@@ -203,7 +176,7 @@ fn on_access(
     let reply = Message::Accessed {
         token: access.token,
         n: access.seq,
-        verdict: file.reply(verdict),
+        verdict,
     };
     out.send(client, reply);
 }
@@ -215,14 +188,14 @@ fn on_new_access(
     client: NodeId,
     access: &FileRequest,
     out: &mut Effects,
-) -> StoredResult {
+) -> AccessResult {
     let verdict = file.handle_access(setup, access);
 
     // Keep the result, so that a duplicate can be answered.
     file.last_results
         .insert(access.token, (access.seq, verdict.clone()));
 
-    let accepted = matches!(verdict, StoredResult::Accepted { .. });
+    let accepted = matches!(verdict, AccessResult::Accepted { .. });
     let stale = access.token < file.highest_token;
     file.highest_token = file.highest_token.max(access.token);
     file.access_log.push(AccessLogEntry {

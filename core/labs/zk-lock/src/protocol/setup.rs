@@ -1,5 +1,6 @@
 //! Builds settings, processes and requests from validated fields.
 
+use super::file::Lines;
 use super::tree::{self, CreateFlags, Op, Path};
 use borsh::BorshSerialize;
 use lightcone_base::json::{InputError, JsonValue, Payload};
@@ -132,7 +133,7 @@ pub struct Setup {
     /// The number that a lock's first node gets.
     pub(crate) first_sequence: i64,
     pub(crate) initial_counter: u64,
-    pub(crate) initial_lines: Vec<Rc<str>>,
+    pub(crate) initial_lines: Lines,
     pub(crate) broken: Switches,
 }
 
@@ -229,7 +230,7 @@ pub(crate) fn parse(values: Values<'_>, broken: &[&'static str]) -> Result<Setup
             || is_on("downgrade-requeues"),
         first_sequence: values.int("first_sequence") as i64,
         initial_counter,
-        initial_lines,
+        initial_lines: initial_lines.into_iter().collect(),
         broken: Switches {
             no_fencing: is_on("no-fencing"),
             fence_writes_only: is_on("fence-writes-only"),

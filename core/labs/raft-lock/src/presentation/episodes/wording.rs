@@ -91,7 +91,7 @@ impl<'b> Writer<'_, 'b> {
 
     fn believed_locks(&self, belief: Option<RecordId>) -> Vec<&'b str> {
         match belief.and_then(|id| note_at(self.cx, id)) {
-            Some(Note::Believes(locks)) => locks.held.iter().map(|(lock, _)| &**lock).collect(),
+            Some(Note::Believes(locks)) => locks.held.keys().map(|lock| &**lock).collect(),
             _ => Vec::new(),
         }
     }

@@ -1,6 +1,7 @@
 //! The lock table as an observer of the whole cluster sees it.
 
 use super::{LockSettings, LockTable};
+use crate::protocol::client::HeldLocks;
 use crate::protocol::{AppliedEntry, Entry, Index};
 use lightcone_trace::NodeId;
 
@@ -48,6 +49,18 @@ impl CommittedLocks {
             .resources
             .get(lock)
             .is_some_and(|lock| lock.holder(client).is_some())
+    }
+
+    /// The locks that a client believes it holds, but does not.
+    pub(crate) fn not_held<'a>(&self, client: NodeId, believed: &'a HeldLocks) -> Vec<&'a str> {
+        // Both are in the order of the locks' names, so one pass shows that nothing is lost.
+        let session = self.table.sessions.get(&client);
+        let mut held = session.iter().flat_map(|session| session.grants.keys());
+        if believed.keys().all(|name| held.any(|lock| lock == name)) {
+            return Vec::new();
+        }
+        let names = believed.keys().map(|name| &**name);
+        names.filter(|name| !self.holds(client, name)).collect()
     }
 
     /// The clients that a client waits for in a lock's queue.

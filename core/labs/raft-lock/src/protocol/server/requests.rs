@@ -178,8 +178,8 @@ fn session_status(
         .get(&client)
         .filter(|renewal| renewal.session == session)
         .map(|renewal| renewal.at_us);
-    let held_locks = (!cx.ctx.setup.broken.told_once)
-        .then(|| server.machine.held_tokens(client, session).into());
+    let held_locks =
+        (!cx.ctx.setup.broken.told_once).then(|| server.machine.grants(client, session));
     Some(SessionStatus {
         index: server.applied,
         renewed_us,

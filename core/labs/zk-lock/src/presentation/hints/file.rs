@@ -2,7 +2,7 @@
 //! them. The diagram shows each from the first request that needs it.
 
 use super::Cx;
-use crate::protocol::file::FileOp;
+use crate::protocol::file::{FileOp, Lines};
 use crate::protocol::note::AccessNote;
 use crate::protocol::{Ctx, Job, Note, Zxid, setup};
 use lightcone_base::format::{capitalised, pluralize};
@@ -21,17 +21,19 @@ pub(super) struct FileHints {
     is_text: bool,
     is_up: bool,
     counter: u64,
-    lines: Vec<Rc<str>>,
+    lines: Lines,
     highest_token: Option<Zxid>,
 }
 
 /// The lines if they are few, and their number. The longer wording comes first.
-fn text_wordings(lines: &[Rc<str>]) -> Vec<String> {
+fn text_wordings(lines: &Lines) -> Vec<String> {
     let count = pluralize(lines.len() as u64, "line", "lines");
     match lines.len() {
         0 => vec!["empty".into()],
         1..=LINES_NAMED_MAX => {
-            let quoted = lines.iter().map(|line| format!("“{}”", diagram_text(line)));
+            let quoted = lines
+                .values()
+                .map(|line| format!("“{}”", diagram_text(line)));
             vec![Vec::from_iter(quoted).join(", "), count]
         }
         _ => vec![count],
@@ -56,7 +58,7 @@ impl FileHints {
             }
             _ if cx.record.node == file && cx.record.kind == RecordKind::Boot => {
                 self.counter = setup.initial_counter;
-                self.lines = setup.initial_lines.to_vec();
+                self.lines = setup.initial_lines.clone();
                 self.is_counter = self.counter != 0;
                 self.is_text = !self.lines.is_empty();
                 false
@@ -92,7 +94,7 @@ impl FileHints {
             FileOp::Read => return false,
             FileOp::SetCounter(value) => self.counter = *value,
             FileOp::Append(line) => self.lines.push(Rc::clone(line)),
-            FileOp::Replace(line) => self.lines = vec![Rc::clone(line)],
+            FileOp::Replace(line) => self.lines = Lines::from_iter([Rc::clone(line)]),
         }
         true
     }
@@ -107,8 +109,7 @@ impl FileHints {
         };
         wordings[0] = capitalised(&wordings[0]);
         let setup = &ctx.setup;
-        let is_initial =
-            counter == setup.initial_counter && self.lines[..] == setup.initial_lines[..];
+        let is_initial = counter == setup.initial_counter && self.lines == setup.initial_lines;
         Some(BandHint {
             wordings,
             hue: if is_initial { Hue::Grey } else { Hue::Blue },
@@ -117,7 +118,7 @@ impl FileHints {
     }
 
     /// The reply to a read.
-    pub(super) fn read_reply(&self, counter: u64, lines: &[Rc<str>]) -> MessageHint {
+    pub(super) fn read_reply(&self, counter: u64, lines: &Lines) -> MessageHint {
         let wordings = match (self.is_counter, self.is_text) {
             (false, _) => text_wordings(lines),
             (true, false) => vec![counter.to_string()],
@@ -131,7 +132,7 @@ impl FileHints {
 }
 
 /// The wordings for a file that is both a counter and a text.
-fn mixed_wordings(counter: u64, lines: &[Rc<str>]) -> Vec<String> {
+fn mixed_wordings(counter: u64, lines: &Lines) -> Vec<String> {
     let count = pluralize(lines.len() as u64, "line", "lines");
     vec![
         format!("counter = {counter}, {count}"),

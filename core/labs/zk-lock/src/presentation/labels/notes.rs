@@ -255,7 +255,7 @@ fn describe_client_reply(
     match &replied.file_result {
         Some(AccessResult::Accepted { counter, lines }) => {
             data.int("value", *counter)
-                .list("lines", lines.iter().map(|line| quote(line)));
+                .list("lines", lines.values().map(|line| quote(line)));
             label = format!("{label}, counter {counter}");
         }
         Some(AccessResult::Rejected { highest }) => {

@@ -133,8 +133,8 @@ pub(crate) fn contents_panel(ctx: &Ctx, processes: &[ProcessView<'_, ZkLock>]) -
     if let Some(file) = find_file(ctx, processes) {
         counter.push(Cell::marked(file.counter.to_string(), Highlight::Own));
         let skip = file.lines.len().saturating_sub(LINES_MAX);
-        let latest = file.text(file.lines.start + skip..file.lines.end);
-        lines.extend(latest.iter().map(|line| Cell::plain(diagram_text(line))));
+        let latest = file.lines.values().skip(skip);
+        lines.extend(latest.map(|line| Cell::plain(diagram_text(line))));
     }
     Panel::Lists {
         title: "File".into(),
