@@ -160,7 +160,7 @@ const DIMENSIONS: [Dimension; 10] = [
         arguments: RUN,
         // The size counts the receivers.
         input: |n| {
-            let head = format!("lab causal-multicast\nprocesses {}", 1 + n.max(1));
+            let head = format!("lab causal-multicast\nset processes={}", 1 + n.max(1));
             script(&head, 2_000 * n.min(1), |i| format!("P1 multicast m{i}"))
         },
         size: 2,
