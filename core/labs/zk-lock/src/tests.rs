@@ -5,6 +5,7 @@ mod ensemble;
 mod helpers;
 mod known_bugs;
 mod late_messages;
+mod long_file;
 mod recipe;
 mod reentrant;
 mod scenarios;

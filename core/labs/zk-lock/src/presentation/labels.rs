@@ -2,7 +2,7 @@
 
 pub(crate) mod notes;
 
-use crate::protocol::file::{AccessResult, FileOp, FileRequest};
+use crate::protocol::file::{AccessResult, FileOp, FileRequest, Lines};
 use crate::protocol::tree::{self, Op, TreeChange, Watch, WatchKind};
 use crate::protocol::{
     Ctx, Entry, Message, OpResult, Origin, Push, ServerState, SessionVerdict, SyncMode, ToClient,
@@ -89,7 +89,7 @@ pub(crate) fn describe_message(ctx: &Ctx, message: &Message, data: &mut JsonObje
             match verdict {
                 AccessResult::Accepted { counter, lines } => {
                     data.text("result", "accepted").int("value", *counter);
-                    data.list("lines", lines.values().map(|line| quote(line)));
+                    write_lines(lines, LISTED_LINES_MAX, data);
                     format!("ok, counter {counter}")
                 }
                 AccessResult::Rejected { highest } => {
@@ -137,6 +137,20 @@ fn vote_json(ctx: &Ctx, vote: Vote) -> String {
 
 pub(crate) fn vote_text(ctx: &Ctx, vote: Vote) -> String {
     format!("{} ({})", ctx.name(vote.leader), vote.zxid)
+}
+
+/// Only the answer to a read lists more of the file. Otherwise the output of a run would grow with
+/// the square of its appends.
+const LISTED_LINES_MAX: usize = 64;
+
+/// Lists the latest lines, and counts the others.
+fn write_lines(lines: &Lines, count_max: usize, data: &mut JsonObject) {
+    let earlier = lines.len().saturating_sub(count_max);
+    if earlier > 0 {
+        data.int("earlier_lines", earlier as u64);
+    }
+    let latest = (earlier..lines.len()).filter_map(|index| lines.get(&(index as u32)));
+    data.list("lines", latest.map(|line| quote(line)));
 }
 
 pub(crate) fn describe_file_op(

@@ -1,8 +1,8 @@
 //! Labels and `data` of events.
 
 use super::{
-    change_text, describe_file_op, describe_op_result, server_state_name, txn_json, verdict_name,
-    vote_json, zxid_json, zxids_json,
+    LISTED_LINES_MAX, change_text, describe_file_op, describe_op_result, server_state_name,
+    txn_json, verdict_name, vote_json, write_lines, zxid_json, zxids_json,
 };
 use crate::protocol::file::AccessResult;
 use crate::protocol::note::{
@@ -10,7 +10,7 @@ use crate::protocol::note::{
 };
 use crate::protocol::tree::Op;
 use crate::protocol::{Ctx, Job, Note, ServerState};
-use lightcone_base::json::{JsonObject, quote};
+use lightcone_base::json::JsonObject;
 use lightcone_lab_common::display::node_json;
 use lightcone_lab_common::labels::{Quoting, short_name, shorten};
 
@@ -254,8 +254,11 @@ fn describe_client_reply(
     let mut label = format!("{} {}", replied.job.name(), replied.result);
     match &replied.file_result {
         Some(AccessResult::Accepted { counter, lines }) => {
-            data.int("value", *counter)
-                .list("lines", lines.values().map(|line| quote(line)));
+            let count_max = match replied.job {
+                Job::Read { .. } => usize::MAX,
+                _ => LISTED_LINES_MAX,
+            };
+            write_lines(lines, count_max, data.int("value", *counter));
             label = format!("{label}, counter {counter}");
         }
         Some(AccessResult::Rejected { highest }) => {
