@@ -4,8 +4,10 @@
 //! shared. Entries lie in sorted blocks, and a change copies only its own block. Most runs fit one
 //! block, where a persistent tree would allocate for every entry.
 
+use borsh::BorshSerialize;
 use std::borrow::Borrow;
 use std::fmt;
+use std::io;
 use std::sync::Arc;
 
 /// Larger blocks make the first change after a clone slower, and smaller ones the clone itself.
@@ -122,7 +124,10 @@ impl<K: Ord + Clone, V: Clone> SharedMap<K, V> {
         self.get(key).is_some()
     }
 
-    pub fn get_mut(&mut self, key: &K) -> Option<&mut V> {
+    pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
+    where
+        K: Borrow<Q>,
+    {
         let (block, place) = self.locate(key);
         Some(self.value_mut(block, place.ok()?))
     }
@@ -216,6 +221,14 @@ impl<K: PartialEq, V: PartialEq> PartialEq for SharedMap<K, V> {
 
 impl<K: Eq, V: Eq> Eq for SharedMap<K, V> {}
 
+/// The same bytes as for a `BTreeMap`.
+impl<K: BorshSerialize, V: BorshSerialize> BorshSerialize for SharedMap<K, V> {
+    fn serialize<W: io::Write>(&self, writer: &mut W) -> io::Result<()> {
+        (self.len as u32).serialize(writer)?;
+        self.iter().try_for_each(|entry| entry.serialize(writer))
+    }
+}
+
 impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for SharedMap<K, V> {
     // Equal maps may have different blocks.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -224,7 +237,7 @@ impl<K: fmt::Debug, V: fmt::Debug> fmt::Debug for SharedMap<K, V> {
 }
 
 /// The keys of a [`SharedMap`].
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct SharedSet<K>(SharedMap<K, ()>);
 
 impl<K> Default for SharedSet<K> {

@@ -251,16 +251,21 @@ impl RecordStore {
 
     pub(crate) fn describe(&self, record: &Record) -> RecordDescription {
         let mut data = JsonObject::new();
-        let mut label = self.describe_without_note(record, &mut data);
-        if let Some(note) = self.note(record)
-            && let Some(note_label) = self.machine.describe_note(record.kind, note, &mut data)
-        {
-            label = note_label;
-        }
         RecordDescription {
-            label,
+            label: self.describe_into(record, &mut data),
             data_json: data.end(),
         }
+    }
+
+    pub(crate) fn label(&self, record: &Record) -> String {
+        self.describe_into(record, &mut JsonObject::unread())
+    }
+
+    fn describe_into(&self, record: &Record, data: &mut JsonObject) -> String {
+        let label = self.describe_without_note(record, data);
+        self.note(record)
+            .and_then(|note| self.machine.describe_note(record.kind, note, data))
+            .unwrap_or(label)
     }
 
     fn describe_without_note(&self, record: &Record, data: &mut JsonObject) -> String {

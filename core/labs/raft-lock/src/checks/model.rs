@@ -6,6 +6,7 @@
 
 use crate::protocol::locks::{Age, DeadlockPolicy, Grants, LockEffectKind, LockSettings};
 use crate::protocol::{AppliedEntry, Command, CommandId, Index, Mode, Outcome};
+use lightcone_base::shared_map::{SharedMap, SharedSet};
 use lightcone_lab_common::digest_map::DigestMap;
 use lightcone_trace::{NodeId, RecordId};
 use std::collections::{BTreeMap, BTreeSet};
@@ -82,7 +83,7 @@ pub(super) struct ModelClient {
     /// `None` while it neither holds nor awaits a lock.
     pub(super) transaction: Option<Transaction>,
     /// The locks that it holds or awaits.
-    claims: BTreeSet<Rc<str>>,
+    claims: SharedSet<Rc<str>>,
     pub(super) grants: Grants,
     pub(super) last_command: Option<Executed>,
     pub(super) last_duplicate: Option<Duplicate>,
@@ -111,7 +112,7 @@ pub(super) type TableRows = DigestMap<Rc<str>, Vec<(NodeId, Mode, u32, u32)>>;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct LockModel {
-    locks: BTreeMap<Rc<str>, ModelLock>,
+    locks: SharedMap<Rc<str>, ModelLock>,
     pub(super) rows: TableRows,
     pub(super) clients: BTreeMap<NodeId, ModelClient>,
     last_token: u32,
@@ -251,7 +252,9 @@ impl LockModel {
     }
 
     fn acquire(&mut self, client: NodeId, name: &Rc<str>, mode: Mode) -> Outcome {
-        let lock = self.locks.entry(Rc::clone(name)).or_default();
+        let lock = self
+            .locks
+            .get_or_insert_with(Rc::clone(name), ModelLock::default);
         let own = lock.holders.iter_mut().find(|claim| claim.client == client);
         let position = match own {
             Some(own) if own.mode >= mode => {
@@ -273,7 +276,7 @@ impl LockModel {
         };
         lock.queue.insert(position, waiter);
         self.grant_waiters(name);
-        match self.locks[name].holder(client) {
+        match self.locks.get(name).and_then(|lock| lock.holder(client)) {
             Some(own) if own.mode == mode => Outcome::Granted(own.token),
             _ => Outcome::Queued,
         }
@@ -293,9 +296,9 @@ impl LockModel {
     }
 
     fn end_transaction(&mut self, client: NodeId) {
-        for name in self.client(client).claims.clone() {
-            self.remove_claim(client, &name);
-            self.publish(client, &name);
+        for name in self.client(client).claims.clone().iter() {
+            self.remove_claim(client, name);
+            self.publish(client, name);
         }
     }
 
@@ -312,7 +315,7 @@ impl LockModel {
     }
 
     /// Grants a lock to the waiters at the front of its queue, until one is blocked.
-    fn grant_waiters(&mut self, name: &str) {
+    fn grant_waiters(&mut self, name: &Rc<str>) {
         let lock = self.locks.get_mut(name).expect("a claimed lock exists");
         while let Some(&Claim { client, mode, .. }) = lock.queue.first()
             && lock.blockers(client).next().is_none()
@@ -350,8 +353,9 @@ impl LockModel {
     /// The clients that a client waits for.
     fn blockers(&self, client: NodeId) -> impl Iterator<Item = NodeId> {
         let claims = self.clients.get(&client).map(|known| &known.claims);
-        let names = claims.into_iter().flatten();
-        names.flat_map(move |name| self.locks[name].blockers(client))
+        let names = claims.into_iter().flat_map(SharedSet::iter);
+        let locks = names.filter_map(|name| self.locks.get(name));
+        locks.flat_map(move |lock| lock.blockers(client))
     }
 
     /// Whether the deadlock policy allows `command`, which has been executed, to abort `victim`.

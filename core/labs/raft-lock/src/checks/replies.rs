@@ -239,7 +239,7 @@ pub(super) struct ReadLinearizable {
 
 fn table_digest(table: &LockTable) -> u64 {
     let mut rows = TableRows::default();
-    for (name, lock) in &table.resources {
+    for (name, lock) in table.resources.iter() {
         let holders = (lock.holders.iter()).map(|h| (h.client, h.mode, h.token, h.count));
         let waiters = lock.queue.iter().map(|w| (w.client, w.mode, 0, 0));
         rows.set(name, Some(holders.chain(waiters).collect()));

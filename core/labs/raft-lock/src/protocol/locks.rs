@@ -13,6 +13,7 @@ pub(crate) mod deadlock;
 use super::{Command, CommandId, Index};
 use borsh::BorshSerialize;
 use deadlock::WaitEdge;
+use lightcone_base::shared_map::{SharedMap, SharedSet};
 use lightcone_lab_common::digest_map::DigestMap;
 use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -212,7 +213,7 @@ pub(crate) struct Session {
     /// The index at which the current transaction started; `None` if `claims` is empty.
     pub(crate) transaction_start: Option<Index>,
     /// The locks that the client holds or waits for.
-    pub(crate) claims: BTreeSet<Rc<str>>,
+    pub(crate) claims: SharedSet<Rc<str>>,
     /// Follows from the claims. It is kept because every reply lists it.
     #[borsh(skip)]
     pub(crate) grants: Grants,
@@ -238,7 +239,7 @@ pub(crate) struct ApplyResult {
 /// The lock table.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize)]
 pub(crate) struct LockTable {
-    pub(crate) resources: BTreeMap<Rc<str>, Resource>,
+    pub(crate) resources: SharedMap<Rc<str>, Resource>,
     pub(crate) sessions: BTreeMap<NodeId, Session>,
     /// The last fencing token issued.
     pub(crate) last_token: u32,
@@ -350,7 +351,7 @@ impl LockTable {
             serial: 0,
             outcome: Outcome::Registered,
             transaction_start: None,
-            claims: BTreeSet::new(),
+            claims: SharedSet::default(),
             grants: Grants::default(),
         })
     }
@@ -437,7 +438,9 @@ impl LockTable {
         mode: Mode,
         result: &mut ApplyResult,
     ) -> Outcome {
-        let lock = self.resources.entry(Rc::clone(resource)).or_default();
+        let lock = self
+            .resources
+            .get_or_insert_with(Rc::clone(resource), Resource::default);
 
         // Re-entering a lock succeeds at once, unless it is an upgrade.
         let mut own_grants = lock.holders.iter_mut().filter(|h| h.client == call.client);
@@ -477,7 +480,9 @@ impl LockTable {
         }
 
         // Enqueue before wounding, so that the freed locks do not go to requests behind this one.
-        let lock = self.resources.entry(Rc::clone(resource)).or_default();
+        let lock = self
+            .resources
+            .get_or_insert_with(Rc::clone(resource), Resource::default);
         let waiter = Waiter {
             client: call.client,
             serial: call.serial,
@@ -643,7 +648,7 @@ impl LockTable {
             record.outcome = outcome;
         }
 
-        for resource in &claims {
+        for resource in claims.iter() {
             let Some(lock) = self.resources.get_mut(resource) else {
                 continue;
             };
@@ -667,7 +672,7 @@ impl LockTable {
             lock.holders.retain(|h| h.client != client);
         }
 
-        for resource in &claims {
+        for resource in claims.iter() {
             self.grant_waiters(resource, result);
         }
     }

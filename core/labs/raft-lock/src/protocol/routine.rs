@@ -110,7 +110,9 @@ impl Cluster<'_> {
     /// Whether a client waits for nothing, and will renew its lease in time.
     fn is_idle(&self, id: NodeId, client: &Client) -> bool {
         let session = self.leader.machine.sessions.get(&id);
-        let claims = session.into_iter().flat_map(|session| &session.claims);
+        let claims = session
+            .into_iter()
+            .flat_map(|session| session.claims.iter());
         if client.active_job.is_some() || !claims.eq(client.held.keys()) {
             return false;
         }

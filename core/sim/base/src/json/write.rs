@@ -91,11 +91,20 @@ const INITIAL_CAPACITY_BYTES: usize = 120;
 pub struct JsonObject {
     /// Empty until the first field is added. Lacks the closing brace.
     text: String,
+    discards_lists: bool,
 }
 
 impl JsonObject {
     pub fn new() -> JsonObject {
         JsonObject::default()
+    }
+
+    /// For a caller that will not read the object. Lists are left out, since they may be long.
+    pub fn unread() -> JsonObject {
+        JsonObject {
+            text: String::new(),
+            discards_lists: true,
+        }
     }
 
     fn begin_field(&mut self, key: &str) -> &mut String {
@@ -142,6 +151,9 @@ impl JsonObject {
         key: &str,
         items: impl IntoIterator<Item = S>,
     ) -> &mut Self {
+        if self.discards_lists {
+            return self;
+        }
         self.raw(key, &list(items))
     }
 

@@ -11,7 +11,7 @@ const FORCED_TIMER_REASON: &str =
 
 impl Run {
     pub fn label(&self, id: RecordId) -> String {
-        self.store.describe(self.store.trace.record(id)).label
+        self.store.label(self.store.trace.record(id))
     }
 
     /// `data` of a record, as JSON.

@@ -444,7 +444,7 @@ impl Lookahead<'_> {
     }
 
     fn signature(&self, id: RecordId) -> Signature {
-        let mut label = self.run.store.describe(self.run.trace().record(id)).label;
+        let mut label = self.run.store.label(self.run.trace().record(id));
         label.retain(|c| !c.is_ascii_digit());
         Signature {
             origin: self.origin(id),

@@ -88,7 +88,7 @@ fn queue_position_badges(servers: &[ProcessView<'_, RaftLock>]) -> BTreeMap<Node
     let mut all = BTreeMap::<NodeId, Vec<Badge>>::new();
     for (lock, resource) in most_applied_server(servers)
         .into_iter()
-        .flat_map(|server| &server.machine.resources)
+        .flat_map(|server| server.machine.resources.iter())
     {
         for (i, waiter) in resource.queue.iter().enumerate() {
             let name = (i + 1).to_string();

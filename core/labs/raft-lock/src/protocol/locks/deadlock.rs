@@ -37,7 +37,7 @@ pub(crate) struct WaitEdge {
 /// All edges of the wait-for graph.
 pub(crate) fn wait_edges(locks: &LockTable) -> Vec<WaitEdge> {
     let mut all_edges = Vec::new();
-    for (name, lock) in &locks.resources {
+    for (name, lock) in locks.resources.iter() {
         for (position, waiter) in lock.queue.iter().enumerate() {
             let to: BTreeSet<NodeId> = lock
                 .blockers(position, waiter.client, waiter.mode)
