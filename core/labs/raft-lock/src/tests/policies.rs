@@ -180,7 +180,11 @@ fn queues_are_first_come_first_served_and_upgrades_go_to_the_head() {
         Outcome::Queued,
         "an upgrade waits for the other holder"
     );
-    let order: Vec<NodeId> = harness.locks.resources["a"]
+    let order: Vec<NodeId> = harness
+        .locks
+        .resources
+        .get("a")
+        .unwrap()
         .queue
         .iter()
         .map(|w| w.client)
