@@ -190,16 +190,18 @@ impl Spacing {
                 };
             }
         }
-        let passed = spacing.arrows.iter().flatten().map(|[from, to]| to - from);
-        if spacing.items.len() + passed.sum::<usize>() > WORK_MAX {
-            spacing.keep_only_marks();
-            spacing.busy_wording = Some(view.selection.wording);
-        }
+        spacing.limit_work(view.selection.wording);
         spacing
     }
 
-    /// Lets only the marks and their clocks ask for room. The other labels take what is left, when they are drawn.
-    fn keep_only_marks(&mut self) {
+    /// Beyond [`WORK_MAX`], lets only the marks and their clocks ask for room. The other labels take what is left,
+    /// when they are drawn.
+    pub(super) fn limit_work(&mut self, wording: Wording) {
+        let passed = self.arrows.iter().flatten().map(|[from, to]| to - from);
+        if self.items.len() + passed.sum::<usize>() <= WORK_MAX {
+            return;
+        }
+        self.busy_wording = Some(wording);
         let mut clock_px = vec![0.0; self.chart.nodes.len()];
         for label in std::mem::take(&mut self.chart.labels) {
             if let (Subject::Clock(_), Anchor::Event { node, .. }, [form, ..]) =

@@ -194,7 +194,8 @@ impl Timeline {
             items[i].interval = Interval::Elastic { px, stretch: 0.0 };
         }
 
-        let spacing = Spacing::of_items(draft, items);
+        let mut spacing = Spacing::of_items(draft, items);
+        spacing.limit_work(view.selection.wording);
         let (positions, length) = spacing.place_closely(ROOM);
         for (item, px) in spacing.items.iter().zip(&positions).skip(old_count) {
             if self.placed.px_of_record(item.id).is_none() {
