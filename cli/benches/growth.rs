@@ -21,7 +21,7 @@ const MEGABYTES_MIN: f64 = 2.0;
 /// Under a tenth of the most slides, since the start-up may get one too.
 const SLIDES: usize = 19;
 /// The same for a program, whose requests take several steps each.
-const PROGRAM_SLIDES: usize = 8;
+const PROGRAM_SLIDES: usize = 4;
 /// The cheapest round counts, since noise only adds time.
 const ROUNDS: usize = 3;
 const GAP_MS: usize = 200;
