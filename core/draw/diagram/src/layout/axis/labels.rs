@@ -25,6 +25,8 @@ const CUT_OFF_BAND_PX: f32 = 110.0;
 const CALLOUT_PRICE: f32 = 120.0;
 /// The price of dropping the first word under a box: "data from memory" becomes "from memory".
 const SHORT_FOOTNOTE: f32 = 90.0;
+/// A gap between lanes in which a label can move out of an arrow's way.
+const WIDE_GAP_PX: f32 = 20.0;
 /// How far the ring of a violation reaches beyond its mark.
 const RING_PX: f32 = 5.0;
 
@@ -59,7 +61,12 @@ impl RunRow<'_> {
         sketch.chart.earlier_words = earlier_words;
         sketch.is_wrapped = self.view.rows > 1;
         sketch.has_next_row = !self.is_last_row;
-        sketch.chart.is_live = self.view.is_timeline();
+        // In a low diagram, a multicast's own arrows fill the first gap.
+        let is_wide = |[(above, half_above), (below, half_below)]: &[(f32, f32); 2]| {
+            below - half_below - above - half_above >= WIDE_GAP_PX
+        };
+        sketch.chart.keeps_first_gap =
+            self.view.is_timeline() && sketch.chart.lanes.array_windows().any(is_wide);
         // A live run is laid out for each frame, and its arrows would bend back and forth.
         sketch.chart.may_curve = (has_room || is_still && !self.view.is_timeline())
             && lines.len() <= self.painter.per_screen(CURVED_ARROWS_MAX);

@@ -185,9 +185,9 @@ pub(crate) struct Chart {
     pub(crate) earlier_words: BTreeSet<String>,
     /// Whether its axis is to scale or live, and so cannot promise room.
     pub(crate) may_omit: bool,
-    /// Whether it is placed again for each frame. A label then keeps to its arrow's first gap between lanes,
-    /// or it would hop as its neighbours come and go.
-    pub(crate) is_live: bool,
+    /// Whether a label keeps to its arrow's first gap between lanes. Otherwise, in a chart that is placed again for
+    /// each frame, it hops as its neighbours come and go.
+    pub(crate) keeps_first_gap: bool,
     /// Whether an arrow may curve around a mark.
     pub(crate) may_curve: bool,
 }

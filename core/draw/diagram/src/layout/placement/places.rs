@@ -104,11 +104,7 @@ impl Board<'_> {
             };
             match label.anchor {
                 Anchor::Arrows(ref arrows) => {
-                    for &arrow in
-                        arrows
-                            .iter()
-                            .take(if self.chart.is_live { 1 } else { ARROWS_TRIED })
-                    {
+                    for &arrow in arrows.iter().take(ARROWS_TRIED) {
                         let path = &self.placement.paths[arrow];
                         self.offer_at_line(search, Candidate { arrow, ..candidate }, path);
                     }
@@ -238,7 +234,11 @@ impl Board<'_> {
         let end = lanes
             .partition_point(|&(y, _)| y < high - STEP_PX)
             .min(lanes.len() - 1);
-        let gaps_max = if self.chart.is_live { 1 } else { GAPS_TRIED };
+        let gaps_max = if self.chart.keeps_first_gap {
+            1
+        } else {
+            GAPS_TRIED
+        };
         for crossed in 0..(end + 1).saturating_sub(first).min(gaps_max) {
             let below = if from < to {
                 first + crossed
