@@ -149,8 +149,9 @@ fn queue_panel(ctx: &Ctx, processes: &[ProcessView<'_, Queue>], queue: &Rc<str>)
     Some(Panel::Matrix {
         title: format!("Queue {}", cell_text(queue)),
         says: format!(
-            "The messages on each disk. Filled: ready. Outlined: invisible until the time shown. \
-             Hatched: acknowledged. Struck through: dead letter.{omitted_text}"
+            "The messages on each disk, each named by its producer and a number. Filled: ready. \
+             Outlined: invisible until the time shown. Hatched: acknowledged. Struck through: dead \
+             letter.{omitted_text}"
         ),
         columns: shown.iter().map(|item| id_text(ctx, item.id)).collect(),
         rows: holders.map(row).collect(),
