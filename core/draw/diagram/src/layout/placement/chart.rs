@@ -185,8 +185,8 @@ pub(crate) struct Chart {
     pub(crate) earlier_words: BTreeSet<String>,
     /// Whether its axis is to scale or live, and so cannot promise room.
     pub(crate) may_omit: bool,
-    /// Whether a label keeps to its arrow's first gap between lanes. Otherwise, in a chart that is placed again for
-    /// each frame, it hops as its neighbours come and go.
+    /// Whether a label keeps to its first arrow, in the first gap between lanes. Otherwise, in a chart that is placed
+    /// again for each frame, it hops as its neighbours come and go.
     pub(crate) keeps_first_gap: bool,
     /// Whether an arrow may curve around a mark.
     pub(crate) may_curve: bool,

@@ -104,7 +104,12 @@ impl Board<'_> {
             };
             match label.anchor {
                 Anchor::Arrows(ref arrows) => {
-                    for &arrow in arrows.iter().take(ARROWS_TRIED) {
+                    let arrows_max = if self.chart.keeps_first_gap {
+                        1
+                    } else {
+                        ARROWS_TRIED
+                    };
+                    for &arrow in arrows.iter().take(arrows_max) {
                         let path = &self.placement.paths[arrow];
                         self.offer_at_line(search, Candidate { arrow, ..candidate }, path);
                     }
