@@ -235,3 +235,19 @@ fn a_second_election_does_not_count_the_first_term() {
         [2, 30_000, 2, 2, (980 + 460) / 30]
     );
 }
+
+/// Every delay is 10 ms. S1 leads from 30 and hears from S2 until 950. The next answer, at 1100,
+/// comes from a later term.
+#[test]
+fn a_refusal_from_a_later_term_does_not_confirm_the_leader() {
+    let scenario = parse_scenario(
+        r#"{"format": "lightcone/1", "lab": "raft-lock", "network": {"delay_ms": 10}, "until_ms": 1110,
+        "setup": {"servers": 2, "prevote": false, "check_quorum": false}, "acts": [
+        {"at_ms": 10, "act": {"timeout": {"node": "S1", "timer": "election"}}},
+        {"at_ms": 960, "act": {"partition": {"groups": [["S1"], ["S2"]]}}},
+        {"at_ms": 1000, "act": {"timeout": {"node": "S2", "timer": "election"}}},
+        {"at_ms": 1070, "act": {"heal": {}}}]}"#,
+    );
+    let metrics = BTreeMap::from_iter(run(scenario).metrics());
+    assert_eq!(metrics["availability_percent"], 100 * (950 - 30) / 1110);
+}

@@ -117,7 +117,10 @@ impl Leadership {
                 None
             }
             (RecordKind::Receive, _) => match cx.history.messages.at(record.message as usize) {
-                Message::AppendReply { request_term, .. } if *request_term == leader.term => {
+                // A server in a later term answers too, but does not follow this leader.
+                Message::AppendReply {
+                    term, request_term, ..
+                } if *term == leader.term && *request_term == leader.term => {
                     let follower = cx.history.trace.message(record.message).from;
                     self.count_answer(follower, now_us)
                 }
