@@ -78,9 +78,10 @@ pub(crate) fn repaint(
     // Round outwards to whole device pixels, or the edges would blend with the old picture.
     ctx.begin_path();
     for area in &areas {
-        let left = (f64::from(area.x) * scale).floor();
-        let [right, bottom] = [area.x + area.w, area.h].map(|px| (f64::from(px) * scale).ceil());
-        ctx.rect(left, 0.0, right - left, bottom);
+        let [left, top] = [area.x, area.y].map(|px| (f64::from(px) * scale).floor());
+        let [right, bottom] =
+            [area.x + area.w, area.y + area.h].map(|px| (f64::from(px) * scale).ceil());
+        ctx.rect(left, top, right - left, bottom - top);
     }
     ctx.clip();
 

@@ -1,6 +1,7 @@
 //! A canvas is painted again only where the next scene differs.
 
 use lightcone_diagram::Repaint;
+use lightcone_diagram::scene::geometry::Orientation;
 use lightcone_diagram::scene::theme::ColourRole;
 use lightcone_diagram::scene::{EventHitbox, Rect, Scene, SceneItem, Shape};
 
@@ -115,4 +116,31 @@ fn only_whole_pixels_of_the_device_are_moved() {
         (None, vec![(88.0, 112.0)])
     );
     assert_eq!(repaint(&live(99.5, 140.0), 2.0).0, Some(-0.5));
+}
+
+#[test]
+fn rows_are_painted_only_where_the_veil_has_moved() {
+    let rows = |cursor: f32| {
+        let veil = Rect {
+            x: 0.0,
+            y: cursor,
+            w: 200.0,
+            h: 100.0 - cursor,
+        };
+        let mut scene = discs(&[10.0, 190.0]);
+        scene.orientation = Orientation::Down;
+        let veil = SceneItem::new(Shape::Fill(veil), ColourRole::Paper);
+        scene.items.push(veil);
+        scene
+    };
+    let strip = Rect {
+        x: 0.0,
+        y: 16.0,
+        w: 200.0,
+        h: 16.0,
+    };
+    assert_eq!(
+        Repaint::between(&rows(20.0), &rows(22.0), 1.0).areas,
+        [strip]
+    );
 }

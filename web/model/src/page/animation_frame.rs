@@ -270,6 +270,9 @@ impl Page {
             return is_reframed;
         };
 
+        if !self.store.read().player.playback.is_playing() {
+            self.canvases.invalidate_diagram();
+        }
         let has_moved = if self.shows_rows() {
             self.paint_rows(width as f32)
         } else {
@@ -283,10 +286,6 @@ impl Page {
 
     /// Returns whether the lanes moved or the legend changed.
     fn paint_time_axis(&self, width: f32, height: f32) -> bool {
-        if !self.store.read().player.playback.is_playing() {
-            self.canvases.invalidate_diagram();
-        }
-
         let session = &*self.store.read();
         let mut view = session.diagram_view(width, height);
         // A guide has its own steps.

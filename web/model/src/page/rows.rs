@@ -129,7 +129,6 @@ impl Page {
             .view
             .selection
             .light_up_message(session.frame(), &mut scene);
-        self.canvases.invalidate_diagram();
         self.canvases.paint_diagram(scene, self.theme) || is_outdated
     }
 

@@ -3,6 +3,7 @@
 //! During playback, that is mostly a strip at the cursor. A live diagram also scrolls. Its finished
 //! part then stays as it is, so the page moves those pixels and paints only the two ends.
 
+use crate::scene::geometry::Orientation;
 use crate::scene::text::text_width;
 use crate::scene::{Point, Rect, Scene, SceneItem, Shape, TextAnchor};
 
@@ -13,8 +14,8 @@ const LOOKAHEAD: usize = 24;
 const MARGIN_PX: f32 = 3.0;
 /// Positions that differ by less are rounding errors.
 const TOLERANCE_PX: f32 = 0.002;
-/// The width of the columns in which damage is collected.
-const COLUMN_PX: f32 = 8.0;
+/// The width of the strips across the time axis in which damage is collected.
+const STRIP_PX: f32 = 8.0;
 /// How much wider than ours a browser's own font may be, which it uses until ours has arrived.
 const FALLBACK_FONT_FACTOR: f32 = 1.3;
 
@@ -34,6 +35,19 @@ fn around_points(points: &[Point], width: f32) -> Rect {
         .map(|point| Rect::around(*point, width, width))
         .reduce(union)
         .unwrap_or_default()
+}
+
+/// A point with its position along the time axis first. Applying this again gives the point back.
+fn time_first(orientation: Orientation, (x, y): Point) -> Point {
+    match orientation {
+        Orientation::Right => (x, y),
+        Orientation::Down => (y, x),
+    }
+}
+
+fn rect_time_first(orientation: Orientation, rect: Rect) -> Rect {
+    let [(x, y), (w, h)] = [(rect.x, rect.y), (rect.w, rect.h)].map(|p| time_first(orientation, p));
+    Rect { x, y, w, h }
 }
 
 impl Shape {
@@ -110,12 +124,15 @@ impl Repaint {
             };
         }
         let scroll = Scroll::between(earlier, scene, scale);
-        let mut is_damaged = vec![false; (scene.width / COLUMN_PX) as usize + 1];
+        let turned = |rect: Rect| rect_time_first(scene.orientation, rect);
+        let all = turned(whole(scene));
+        let mut is_damaged = vec![false; (all.w / STRIP_PX) as usize + 1];
         let mut add = |rect: Rect| {
-            let first = (rect.x / COLUMN_PX) as usize;
-            let end = (rect.right() / COLUMN_PX).ceil() as usize;
-            for column in is_damaged.iter_mut().take(end).skip(first) {
-                *column = true;
+            let rect = turned(rect);
+            let first = (rect.x / STRIP_PX) as usize;
+            let end = (rect.right() / STRIP_PX).ceil() as usize;
+            for strip in is_damaged.iter_mut().take(end).skip(first) {
+                *strip = true;
             }
         };
         if let Some(Scroll {
@@ -137,14 +154,10 @@ impl Repaint {
 
         let mut areas = Vec::new();
         let mut x = 0.0;
-        for columns in is_damaged.chunk_by(|a, b| a == b) {
-            let w = COLUMN_PX * columns.len() as f32;
-            if columns[0] {
-                areas.push(Rect {
-                    x,
-                    w,
-                    ..whole(scene)
-                });
+        for strips in is_damaged.chunk_by(|a, b| a == b) {
+            let w = STRIP_PX * strips.len() as f32;
+            if strips[0] {
+                areas.push(turned(Rect { x, w, ..all }));
             }
             x += w;
         }
@@ -153,13 +166,14 @@ impl Repaint {
 }
 
 impl Scroll {
-    /// `None` unless the events have moved sideways by whole pixels of the device.
+    /// `None` unless the events have moved along a horizontal axis by whole pixels of the device.
     fn between(earlier: &Scene, scene: &Scene, scale: f32) -> Option<Scroll> {
         let clip = scene.clip?;
         let event = scene.events.get(scene.events.len() / 2)?;
         let before = earlier.events.iter().find(|other| other.id == event.id)?;
         let distance_px = ((event.at.0 - before.at.0) * scale).round() / scale;
-        let is_scroll = distance_px != 0.0
+        let is_scroll = scene.orientation == Orientation::Right
+            && distance_px != 0.0
             && distance_px.abs() < clip.w / 2.0
             && is_near(before.at, distance_px, event.at);
         is_scroll.then_some(Scroll {
@@ -208,13 +222,14 @@ fn whole(scene: &Scene) -> Rect {
 }
 
 fn has_same_frame(a: &Scene, b: &Scene) -> bool {
-    (a.width, a.height, a.clip) == (b.width, b.height, b.clip)
+    (a.width, a.height, a.clip, a.orientation) == (b.width, b.height, b.clip, b.orientation)
 }
 
 /// An item of the earlier scene, with how far its pixels have moved since.
 struct Moved<'a> {
     item: &'a SceneItem,
     distance_px: f32,
+    orientation: Orientation,
 }
 
 /// Reports areas outside which the two scenes look the same, once the earlier one has scrolled.
@@ -227,7 +242,11 @@ fn find_differences(
     let mut olds = Vec::with_capacity(earlier.items.len());
     for item in &earlier.items {
         match scroll.map_or(Some(0.0), |scroll| scroll.distance_of(item)) {
-            Some(distance_px) => olds.push(Moved { item, distance_px }),
+            Some(distance_px) => olds.push(Moved {
+                item,
+                distance_px,
+                orientation: scene.orientation,
+            }),
             None => {
                 let reach_px = scroll.map_or(0.0, |scroll| scroll.distance_px.abs());
                 add(item.shape.painted_bounds().padded(reach_px, 0.0));
@@ -323,14 +342,14 @@ impl Moved<'_> {
         }
     }
 
-    /// Whether only the corners of a band or a lane have moved sideways.
+    /// Whether only the corners of a band, a lane or the veil have moved along the time axis.
     fn stretches_to(&self, new: &SceneItem) -> bool {
         if !self.has_style_of(new) {
             return false;
         }
         let (Some((old, old_width)), Some((new, new_width))) = (
-            stretchable_outline(&self.item.shape),
-            stretchable_outline(&new.shape),
+            self.stretchable_outline(&self.item.shape),
+            self.stretchable_outline(&new.shape),
         ) else {
             return false;
         };
@@ -342,14 +361,16 @@ impl Moved<'_> {
     /// Between its ends, a stretched shape looks as before.
     fn add_stretched_ends(&self, new: &SceneItem, add: &mut dyn FnMut(Rect)) {
         let (Some((old, width)), Some((new, _))) = (
-            stretchable_outline(&self.item.shape),
-            stretchable_outline(&new.shape),
+            self.stretchable_outline(&self.item.shape),
+            self.stretchable_outline(&new.shape),
         ) else {
             return;
         };
         let old = Vec::from_iter(old.iter().map(|(x, y)| (x + self.distance_px, *y)));
-        let mut add_points =
-            |points: &[Point]| add(around_points(points, width).padded(MARGIN_PX, MARGIN_PX));
+        let mut add_points = |points: &[Point]| {
+            let area = around_points(points, width).padded(MARGIN_PX, MARGIN_PX);
+            add(rect_time_first(self.orientation, area));
+        };
         for i in 0..old.len() {
             let next = (i + 1) % old.len();
             let has_moved = |i: usize| !is_near(old[i], 0.0, new[i]);
@@ -360,6 +381,23 @@ impl Moved<'_> {
                 add_points(&[old[i], new[i]]);
             }
         }
+    }
+
+    /// The corners, each with its time first, and the line width of a shape that is filled evenly.
+    fn stretchable_outline(&self, shape: &Shape) -> Option<(Vec<Point>, f32)> {
+        let turned = |point: &Point| time_first(self.orientation, *point);
+        let (points, width) = match shape {
+            Shape::Line {
+                from,
+                to,
+                width,
+                dash: None,
+            } if turned(from).1 == turned(to).1 => (&[*from, *to][..], *width),
+            Shape::Fill(rect) => (&corners(rect)[..], 0.0),
+            Shape::Polygon(points) => (&points[..], 0.0),
+            _ => return None,
+        };
+        Some((points.iter().map(turned).collect(), width))
     }
 }
 
@@ -384,19 +422,4 @@ fn placed_at(shape: &Shape, place: Point) -> Shape {
         *at = place;
     }
     shape
-}
-
-/// The corners and the line width of a shape that is filled evenly.
-fn stretchable_outline(shape: &Shape) -> Option<(Vec<Point>, f32)> {
-    match shape {
-        Shape::Line {
-            from,
-            to,
-            width,
-            dash: None,
-        } if from.1 == to.1 => Some((vec![*from, *to], *width)),
-        Shape::Fill(rect) => Some((corners(rect).into(), 0.0)),
-        Shape::Polygon(points) => Some((points.clone(), 0.0)),
-        _ => None,
-    }
 }
