@@ -126,17 +126,40 @@ impl Footprint {
 /// A footprint with its value.
 struct Entry<T> {
     footprint: Footprint,
-    /// Comparing these is much cheaper, and rules out most entries.
-    bounds: Rect,
     buckets: Range<usize>,
     value: T,
+}
+
+/// An entry in one bucket. Its bounds rule out most entries, so the bucket has them side by side.
+#[derive(Clone, Copy)]
+struct Slot {
+    edges: Edges,
+    entry: usize,
+    /// Whether the entry is in the previous bucket too.
+    is_continued: bool,
+}
+
+/// The left, top, right and bottom of an upright rectangle.
+#[derive(Clone, Copy)]
+struct Edges([f32; 4]);
+
+impl Edges {
+    fn of(rect: &Rect) -> Edges {
+        Edges([rect.x, rect.y, rect.right(), rect.bottom()])
+    }
+
+    /// This has no branches, since a processor cannot predict which comparison will fail.
+    fn overlaps(self, Edges(other): Edges) -> bool {
+        let [left, top, right, bottom] = self.0;
+        (left < other[2]) & (other[0] < right) & (top < other[3]) & (other[1] < bottom)
+    }
 }
 
 /// Footprints with a value each, in buckets along the time axis.
 pub struct FootprintIndex<T> {
     orientation: Orientation,
     entries: Vec<Entry<T>>,
-    buckets: Vec<Vec<usize>>,
+    buckets: Vec<Vec<Slot>>,
     last_bucket: usize,
 }
 
@@ -187,11 +210,14 @@ impl<T: Copy> FootprintIndex<T> {
             self.buckets.resize(buckets.end, Vec::new());
         }
         for bucket in buckets.clone() {
-            self.buckets[bucket].push(self.entries.len());
+            self.buckets[bucket].push(Slot {
+                edges: Edges::of(&bounds),
+                entry: self.entries.len(),
+                is_continued: bucket > buckets.start,
+            });
         }
         self.entries.push(Entry {
             footprint,
-            bounds,
             buckets,
             value,
         });
@@ -213,15 +239,16 @@ impl<T: Copy> FootprintIndex<T> {
     ) -> bool {
         let bounds = footprint.bounds();
         let Range { start, end } = self.buckets_of(&bounds);
+        let edges = Edges::of(&bounds);
         for bucket in start..end.min(self.buckets.len()) {
-            for &entry in &self.buckets[bucket] {
-                let entry = &self.entries[entry];
+            for slot in &self.buckets[bucket] {
                 // An entry counts in the first bucket that it shares with the footprint.
-                if entry.bounds.overlaps(&bounds)
-                    && bucket == start.max(entry.buckets.start)
-                    && entry.footprint.overlaps(footprint)
-                    && is_wanted(&entry.footprint, entry.value)
-                {
+                let is_seen = slot.is_continued & (bucket > start);
+                if is_seen | !slot.edges.overlaps(edges) {
+                    continue;
+                }
+                let entry = &self.entries[slot.entry];
+                if entry.footprint.overlaps(footprint) && is_wanted(&entry.footprint, entry.value) {
                     return true;
                 }
             }
