@@ -1,6 +1,6 @@
 //! A stable sort that is compiled once, and ordered collections that need none.
 //!
-//! The standard sorts are compiled again for each closure and type, at about 1.4 kB of the page's
+//! The standard sorts are compiled again for each closure and type, at up to 3 kB of the page's
 //! first download each. Use those for plain numbers, and where speed matters. `collect` sorts too, if
 //! it makes a set or a map.
 
@@ -19,6 +19,11 @@ pub fn map_of<K: Ord, V>(entries: impl IntoIterator<Item = (K, V)>) -> BTreeMap<
     let mut map = BTreeMap::new();
     map.extend(entries);
     map
+}
+
+/// Gives the same order as [`slice::sort`].
+pub fn sort<T: Ord>(items: &mut [T]) {
+    sort_by(items, T::cmp);
 }
 
 /// Gives the same order as [`slice::sort_by_key`].

@@ -9,6 +9,7 @@ mod source;
 pub use source::{build_glossary, parse_glossary};
 
 use lightcone_base::json::{InputError, JsonValue};
+use lightcone_base::sort::sort_by_key;
 use std::ops::Range;
 
 /// All entries, in the order in which they are written.
@@ -52,7 +53,9 @@ impl Glossary {
     pub fn find(&self, text: &str, lab: &str) -> TermMatches {
         let mut spellings: Vec<(&str, usize)> = self.spellings(lab).collect();
         // Longest first. The sort is stable, so ties keep the glossary's order.
-        spellings.sort_by_key(|(spelling, _)| std::cmp::Reverse(spelling.len()));
+        sort_by_key(&mut spellings, |(spelling, _)| {
+            std::cmp::Reverse(spelling.len())
+        });
         let mut found = Vec::new();
         let mut end = 0;
         for (at, _) in text.char_indices() {

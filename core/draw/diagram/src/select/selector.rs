@@ -15,12 +15,12 @@ use super::steps::KeyEvent;
 use super::wording::Wording;
 use crate::index::DiagramIndex;
 use crate::index::filter::RecordFilter;
+use lightcone_base::sort::set_of;
 use lightcone_engine::Run;
 use lightcone_engine::story::{COMPETING_CLIENTS_MIN, Story, clients_of, needs_own_lanes};
 use lightcone_spec::ClockLabels;
 use lightcone_trace::{NodeId, RecordId, RecordKind};
 use std::cell::OnceCell;
-use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The most crossings of arrows in a clear picture.
@@ -380,7 +380,7 @@ fn told_records(
     story: &Story,
 ) -> Vec<RecordId> {
     let automatic = steps.events.iter().filter(|event| event.is_automatic());
-    let mut shown = BTreeSet::from_iter(automatic.filter_map(|event| story.step_at(event.id)));
+    let mut shown = set_of(automatic.filter_map(|event| story.step_at(event.id)));
     shown.retain(|&step| !story.steps[step].is_folded);
     let clauses = shown.iter().flat_map(|&step| &story.steps[step].clauses);
     let mut told = Vec::from_iter(clauses.map(|clause| clause.record));

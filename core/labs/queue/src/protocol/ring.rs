@@ -9,7 +9,7 @@
 //! so positions do not depend on the order in which brokers joined.
 
 use super::positions::Positions;
-use lightcone_base::sort::set_of;
+use lightcone_base::sort::{set_of, sort};
 use lightcone_trace::NodeId;
 use std::sync::Arc;
 use xxhash_rust::xxh64::xxh64;
@@ -171,7 +171,7 @@ impl Ring {
             .chain(&other.points)
             .map(|(point, _)| *point)
             .collect();
-        positions.sort_unstable();
+        sort(&mut positions);
         positions.dedup();
 
         let previous = positions

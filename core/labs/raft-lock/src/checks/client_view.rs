@@ -5,10 +5,11 @@ use crate::protocol::client::HeldLock;
 use crate::protocol::client::HeldLocks;
 use crate::protocol::locks::LockEffectKind;
 use crate::protocol::{Note, RaftLock, as_client, most_applied_server};
+use lightcone_base::sort::set_of;
 use lightcone_lab_common::labels::quote_name;
 use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation};
 use lightcone_trace::{NodeId, Record, RecordId, RecordKind};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The locks that one client thinks it holds.
 #[derive(Clone, Debug, Default)]
@@ -71,7 +72,7 @@ impl NoConflictingViews {
                     others.token,
                     resource = quote_name(resource)
                 );
-                let events = BTreeSet::from([own_view.changed_at, other_view.changed_at]);
+                let events = set_of([own_view.changed_at, other_view.changed_at]);
                 return Some(RuleViolation {
                     explain,
                     events: events.into_iter().collect(),

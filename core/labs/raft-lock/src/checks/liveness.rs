@@ -5,11 +5,11 @@ use crate::protocol::locks::Age;
 use crate::protocol::locks::deadlock::{self, WaitForGraph};
 use crate::protocol::server::read_index;
 use crate::protocol::{Ctx, RaftLock, Role, Server, as_client, as_server};
+use lightcone_base::sort::set_of;
 use lightcone_lab_common::labels::quoted;
 use lightcone_protocol::{Check, CheckContext, ProcessView, RuleViolation, table_as};
 use lightcone_trace::{NodeId, RecordId};
 use std::any::Any;
-use std::collections::BTreeSet;
 
 /// The leader with the highest term.
 fn current_leader<'a>(processes: &[ProcessView<'a, RaftLock>]) -> Option<&'a Server> {
@@ -208,7 +208,7 @@ fn knows_commit_index(ctx: &Ctx, leader: &Server) -> bool {
 
 /// Whether `client` waits, directly or indirectly, for a client that is not blocked.
 fn reaches_unblocked_client(graph: &WaitForGraph, client: NodeId) -> bool {
-    let mut visited = BTreeSet::from([client]);
+    let mut visited = set_of([client]);
     let mut stack = vec![client];
     while let Some(from) = stack.pop() {
         let Some(to) = graph.get(&from) else {

@@ -6,11 +6,11 @@ mod leadership;
 use crate::protocol::locks::LockEffectKind;
 use crate::protocol::{AppliedEntry, Index, Message, Note, RaftLock, Setup};
 use leadership::Leadership;
+use lightcone_base::sort::set_of;
 use lightcone_lab_common::display::series;
 use lightcone_protocol::{CheckContext, Meter, Reading};
 use lightcone_spec::{Aggregation, Sample, Series};
 use lightcone_trace::{Record, RecordId, RecordKind};
-use std::collections::BTreeSet;
 
 pub(crate) static SERIES: [Series; 6] = [
     series("Without a leader until elected", "µs", Aggregation::Spread),
@@ -147,7 +147,7 @@ impl ClusterMeter {
             .effects
             .iter()
             .filter(|effect| effect.kind == LockEffectKind::Aborted);
-        let victims: BTreeSet<_> = aborted.map(|effect| effect.client).collect();
+        let victims = set_of(aborted.map(|effect| effect.client));
         self.aborts += victims.len() as u64;
     }
 }

@@ -14,9 +14,10 @@ use super::{Command, CommandId, Index};
 use borsh::BorshSerialize;
 use deadlock::WaitEdge;
 use lightcone_base::shared_map::{SharedMap, SharedSet};
+use lightcone_base::sort::{map_of, set_of};
 use lightcone_lab_common::digest_map::DigestMap;
 use lightcone_trace::NodeId;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 /// How a lock is held.
@@ -455,7 +456,7 @@ impl LockTable {
 
         let upgrade = lock.holder(call.client).is_some();
         let position = lock.queue_position(upgrade);
-        let blockers: BTreeSet<NodeId> = lock.blockers(position, call.client, mode).collect();
+        let blockers = set_of(lock.blockers(position, call.client, mode));
         let record = self.session_entry(call.client, call.session);
         let age = rules.age(call.client, *record.transaction_start.get_or_insert(index));
         record.claims.insert(Rc::clone(resource));
@@ -530,10 +531,8 @@ impl LockTable {
     }
 
     pub(crate) fn ages(&self) -> BTreeMap<NodeId, Index> {
-        self.sessions
-            .iter()
-            .filter_map(|(client, s)| s.transaction_start.map(|age| (*client, age)))
-            .collect()
+        let sessions = self.sessions.iter();
+        map_of(sessions.filter_map(|(client, s)| s.transaction_start.map(|age| (*client, age))))
     }
 
     /// Aborts the youngest member of each cycle until no cycle is left.

@@ -16,6 +16,7 @@ use crate::protocol::{
 use file::FileHints;
 use lightcone_base::format::capitalised;
 use lightcone_base::json::JsonObject;
+use lightcone_base::sort::sort;
 use lightcone_lab_common::labels::Quoting;
 use lightcone_lab_common::lock_band::lock_band;
 use lightcone_lab_common::user_text::{diagram_name, diagram_text};
@@ -289,7 +290,7 @@ impl Hints {
         };
         let mut held: Vec<(String, bool)> = claims.iter().filter(is_held).map(describe).collect();
         // During a downgrade, the exclusive mode is the one that counts.
-        held.sort();
+        sort(&mut held);
         held.dedup_by(|shared, exclusive| shared.0 == exclusive.0 && shared.1 != exclusive.1);
         let awaited = claims
             .iter()

@@ -7,7 +7,7 @@
 //! - An *intervention* is an episode of the kind `ACTION` that is not a request, such as a crash.
 
 use crate::Run;
-use lightcone_base::sort::sort_by_key;
+use lightcone_base::sort::{sort, sort_by_key};
 use lightcone_protocol::episodes::{Episode, EpisodeId, EpisodeKind, EpisodeLog};
 use lightcone_trace::{Action, ActionTime, RecordId, RecordKind};
 
@@ -57,7 +57,7 @@ pub(super) fn group_episodes(run: &Run, log: &EpisodeLog) -> Vec<EpisodeGroup> {
         .filter(|(_, episode)| is_told(episode));
     let mut order: Vec<(RecordId, EpisodeId)> =
         told.map(|(id, episode)| (episode.first, id)).collect();
-    order.sort_unstable();
+    sort(&mut order);
     let mut grouper = Grouper {
         run,
         log,

@@ -7,7 +7,7 @@ use super::{Item, Replacement, Version};
 use crate::persistence::migrations;
 use crate::persistence::storage::StorageArea::Local;
 use crate::persistence::storage::{ArchiveEntry, Reply, StorageHost};
-use lightcone_base::sort::sort_by_key;
+use lightcone_base::sort::{set_of, sort_by_key};
 use std::cell::{Cell, RefCell};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -129,7 +129,7 @@ impl EarlierVersions {
             return;
         }
         self.is_moving.set(true);
-        let keys = BTreeSet::from_iter(entries.iter().map(|(key, _)| key.clone()));
+        let keys = set_of(entries.iter().map(|(key, _)| key.clone()));
         let this = Rc::clone(self);
         let on_done = move |is_written: bool| {
             this.is_moving.set(false);
@@ -143,7 +143,7 @@ impl EarlierVersions {
     }
 
     fn all_keys(&self, on_done: impl FnOnce(BTreeSet<String>) + 'static) {
-        let mut keys = BTreeSet::from_iter(self.waiting().into_iter().map(|(key, _)| key));
+        let mut keys = set_of(self.waiting().into_iter().map(|(key, _)| key));
         self.host.archive().keys(Box::new(move |archived| {
             keys.extend(archived.unwrap_or_default());
             on_done(keys);

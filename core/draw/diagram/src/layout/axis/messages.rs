@@ -7,6 +7,7 @@ use crate::scene::theme::ColourRole;
 use crate::scene::{ArrowHitbox, Point, Rect, Shape, ShapeOwner};
 use crate::select::drawing::{Flight, Transmission};
 use crate::select::times::Axis;
+use lightcone_base::sort::sort_by_key;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
 use lightcone_trace::{DropReason, RecordId};
 
@@ -27,7 +28,7 @@ impl RunRow<'_> {
     /// The arrows in view, from left to right.
     pub(super) fn arrow_lines(&self) -> Vec<ArrowLine> {
         let mut arrows = Vec::from_iter(&self.drawing.arrows);
-        arrows.sort_by_cached_key(|drawn| drawn.arrow.origin);
+        sort_by_key(&mut arrows, |drawn| drawn.arrow.origin);
         let mut lines = Vec::from_iter(arrows.into_iter().map(|drawn| self.finished_line(drawn)));
 
         let waiting = self.drawing.arrows.iter();

@@ -5,7 +5,7 @@ use super::footprint::{Footprint, FootprintIndex};
 use super::routing::{CLEARANCE, route, route_loop};
 use crate::scene::geometry::{Orientation, direction, distance, distance_to_segment};
 use crate::scene::{Point, Rect};
-use lightcone_base::sort::sort_by_key;
+use lightcone_base::sort::{sort, sort_by_key};
 
 /// The prices of the faults that no push is too long to avoid: a label that lies on an arrow, an
 /// arrow through a foreign mark, and a needed label that is left out.
@@ -408,7 +408,7 @@ impl<'a> Board<'a> {
                 _ => {}
             });
         }
-        touched.sort_unstable();
+        sort(&mut touched);
         touched.dedup();
         touched.len()
     }

@@ -5,7 +5,7 @@ use super::{live_count_on_disk, merged_messages, newest_membership};
 use crate::protocol::members::Rings;
 use crate::protocol::positions::{Positions, QUEUES_MAX};
 use crate::protocol::{Ctx, MemberStatus, MembershipTable, MessagePhase, Queue, Ring, as_broker};
-use lightcone_base::sort::{map_of, set_of, sort_by_key};
+use lightcone_base::sort::{map_of, set_of, sort, sort_by_key};
 use lightcone_lab_common::display::{mark_if, names_or_dash, table_panel, without_empty_columns};
 use lightcone_lab_common::user_text::cell_text;
 use lightcone_protocol::ProcessView;
@@ -366,7 +366,7 @@ fn moving_arcs(rings: &Rings, drawn: &[NodeId]) -> Vec<RingMove> {
         .chain(rings.next.points())
         .map(|(point, _)| *point)
         .collect();
-    positions.sort_unstable();
+    sort(&mut positions);
     positions.dedup();
 
     // An arc runs from the previous point of either ring. The first arc starts at the last point.

@@ -9,6 +9,7 @@ use crate::protocol::{
     Queue, SafeCopy, Setup, StoredMessage, Version,
 };
 use lightcone_base::shared_map::{SharedMap, SharedSet};
+use lightcone_base::sort::set_of;
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -258,7 +259,7 @@ impl QueueState {
             self.replication
                 .entry(recipient)
                 .or_insert_with(|| ReplicaProgress {
-                    unconfirmed: self.items.keys().copied().collect(),
+                    unconfirmed: set_of(self.items.keys().copied()),
                     ..ReplicaProgress::default()
                 });
         }

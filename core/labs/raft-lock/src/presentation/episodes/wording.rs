@@ -15,6 +15,7 @@ use crate::protocol::locks::{Resource, deadlock};
 use crate::protocol::log::config::servers_in;
 use crate::protocol::{AppliedEntry, Command, LockTable, Mode, Note, Request, setup};
 use lightcone_base::format::capitalised;
+use lightcone_base::sort::sort_by_key;
 use lightcone_lab_common::user_text::whole_name;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, EpisodeLog, Wording, agree, count_in_words, join_with_and, short_list,
@@ -181,7 +182,7 @@ impl<'b> Writer<'_, 'b> {
             .iter()
             .flat_map(|&id| self.state.facts(id))
             .collect();
-        facts.sort_by_key(|(id, _)| *id);
+        sort_by_key(&mut facts, |(id, _)| *id);
         let last = facts
             .into_iter()
             .rev()
@@ -219,7 +220,9 @@ impl<'b> Writer<'_, 'b> {
                 .collect::<Vec<_>>()
         };
         let mut locks: Vec<_> = table.resources.iter().collect();
-        locks.sort_by_key(|(_, lock)| lock.holders.first().map(|holder| holder.client));
+        sort_by_key(&mut locks, |(_, lock)| {
+            lock.holders.first().map(|holder| holder.client)
+        });
         let groups: Vec<_> = locks
             .chunk_by(|(_, a), (_, b)| {
                 a.queue.is_empty() && b.queue.is_empty() && owners(a) == owners(b)

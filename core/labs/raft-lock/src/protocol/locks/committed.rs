@@ -3,6 +3,7 @@
 use super::{LockSettings, LockTable};
 use crate::protocol::client::HeldLocks;
 use crate::protocol::{AppliedEntry, Entry, Index};
+use lightcone_base::sort::sort;
 use lightcone_trace::NodeId;
 
 /// The result of all entries that any server has applied.
@@ -73,7 +74,7 @@ impl CommittedLocks {
         let mut blockers: Vec<NodeId> = lock
             .blockers(position, client, lock.queue[position].mode)
             .collect();
-        blockers.sort_unstable();
+        sort(&mut blockers);
         blockers.dedup();
         Some(blockers)
     }

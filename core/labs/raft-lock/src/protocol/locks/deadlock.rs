@@ -6,6 +6,7 @@
 
 use super::LockTable;
 use borsh::BorshSerialize;
+use lightcone_base::sort::set_of;
 use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -39,9 +40,7 @@ pub(crate) fn wait_edges(locks: &LockTable) -> Vec<WaitEdge> {
     let mut all_edges = Vec::new();
     for (name, lock) in locks.resources.iter() {
         for (position, waiter) in lock.queue.iter().enumerate() {
-            let to: BTreeSet<NodeId> = lock
-                .blockers(position, waiter.client, waiter.mode)
-                .collect();
+            let to = set_of(lock.blockers(position, waiter.client, waiter.mode));
             all_edges.extend(to.into_iter().map(|blocker| WaitEdge {
                 waiter: waiter.client,
                 blocker,
@@ -62,7 +61,7 @@ pub(crate) fn find_cycle(graph: &WaitForGraph, newest_waiter: NodeId) -> Option<
 
 /// Finds a path from `start` back to itself by depth-first search.
 fn find_cycle_through(graph: &WaitForGraph, start: NodeId) -> Option<Vec<NodeId>> {
-    let mut visited = BTreeSet::from([start]);
+    let mut visited = set_of([start]);
     let mut path = vec![start];
     let mut stack: Vec<Vec<NodeId>> = vec![graph.get(&start)?.iter().rev().copied().collect()];
     while let Some(successors) = stack.last_mut() {

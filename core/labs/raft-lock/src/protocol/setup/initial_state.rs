@@ -4,6 +4,7 @@
 //! only gets a warning, because exercises ask about such logs.
 
 use lightcone_base::json::{InputError, JsonValue, Payload};
+use lightcone_base::sort::map_of;
 use lightcone_protocol::InvalidValue;
 use lightcone_spec::Values;
 use lightcone_trace::NodeId;
@@ -227,15 +228,10 @@ fn check_commits(states: &[InitialState]) -> Result<(), InvalidValue> {
 /// Describes the first term whose leader no majority can have voted for (§5.4.1).
 pub(crate) fn impossible_election(states: &[InitialState]) -> Option<String> {
     // A term's first entry follows the log with which its leader was elected.
-    let leader_logs: BTreeMap<u32, &[u32]> = states
-        .iter()
-        .flat_map(|state| {
-            state
-                .log
-                .iter()
-                .map(|term| (*term, state.log_before(*term)))
-        })
-        .collect();
+    let leader_logs: BTreeMap<u32, &[u32]> = map_of(states.iter().flat_map(|state| {
+        let terms = state.log.iter();
+        terms.map(|term| (*term, state.log_before(*term)))
+    }));
 
     leader_logs.iter().find_map(|(&term, leader_log)| {
         let others = (1..)

@@ -10,6 +10,7 @@ use crate::protocol::file::FileOp;
 use crate::protocol::note::{LockNote, LockStatus};
 use crate::protocol::setup::LockMode;
 use lightcone_base::format::capitalised;
+use lightcone_base::sort::{set_of, sort};
 use lightcone_protocol::episodes::{
     Clause, EpisodeKind, EpisodeLog, Wording, agree, count_in_words, has_own_lanes, join_with_and,
     sentences, short_list, write_sentences,
@@ -68,7 +69,7 @@ pub(super) fn describe_repetition(
         episode_count
     };
     let more = count_in_words(count, "", &format!("more {}", kind.plural));
-    let actors: BTreeSet<_> = main.map(|(id, fact)| subject_of(cx, *id, fact)).collect();
+    let actors = set_of(main.map(|(id, fact)| subject_of(cx, *id, fact)));
     let names = short_list(&mut actors.iter().map(|&node| cx.ctx.name(node).into()));
     let mut texts = vec![match actors.len() {
         0 => format!("There are {more}."),
@@ -90,7 +91,7 @@ pub(super) fn describe_repetition(
         .iter()
         .filter_map(|(id, fact)| exception(fact, note_at(cx, *id)))
         .collect();
-    exceptions.sort_unstable();
+    sort(&mut exceptions);
     for alike in exceptions.chunk_by(|a, b| a == b) {
         let (singular, plural) = alike[0];
         texts.push(capitalised(&count_in_words(alike.len(), singular, plural)) + ".");

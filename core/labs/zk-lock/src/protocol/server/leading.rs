@@ -4,6 +4,7 @@ use super::sessions::{self, TrackedSession};
 use super::{Role, Server, clients, election, send_zab};
 use crate::protocol::tree::{SessionId, Tree, TreeChange, Txn};
 use crate::protocol::{Effects, Entry, Note, Origin, SyncData, SyncMode, Timer, Zab, ZkLock, Zxid};
+use lightcone_base::sort::{map_of, sort_by};
 use lightcone_lab_common::step::StepContext;
 use lightcone_trace::NodeId;
 use std::collections::{BTreeMap, BTreeSet};
@@ -72,7 +73,7 @@ impl LeaderState {
 pub(super) fn become_leader(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Effects) {
     server.role = Role::Leading(Box::new(LeaderState {
         epoch: None,
-        reported_epochs: BTreeMap::from([(cx.me, server.accepted_epoch)]),
+        reported_epochs: map_of([(cx.me, server.accepted_epoch)]),
         epoch_acks: BTreeSet::new(),
         synchronising: false,
         synced: BTreeSet::new(),
@@ -413,7 +414,7 @@ fn advance_commit(cx: StepContext<'_, ZkLock>, server: &mut Server, out: &mut Ef
         .map(|f| f.acked.min(own_last))
         .chain([own_last])
         .collect();
-    acked.sort_unstable_by(|a, b| b.cmp(a));
+    sort_by(&mut acked, |a, b| b.cmp(a));
     let majority = cx.ctx.setup.servers.majority() as usize;
     let quorum = if cx.ctx.setup.broken.commit_without_quorum {
         1

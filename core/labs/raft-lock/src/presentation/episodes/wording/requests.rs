@@ -7,11 +7,11 @@ use crate::protocol::{
     AppliedEntry, ClientRequest, Command, Job, Message, Mode, Note, Outcome, Request,
 };
 use lightcone_base::format::capitalised;
+use lightcone_base::sort::set_of;
 use lightcone_protocol::episodes::{
     Clause, EpisodeId, Wording, count_in_words, has_own_lanes, join_with_and, loss_reason,
 };
 use lightcone_trace::{NodeId, RecordId};
-use std::collections::BTreeSet;
 
 fn lock_in_mode(lock: &str, mode: Mode) -> String {
     locks_in_mode(&[lock], mode)
@@ -75,7 +75,7 @@ fn aborted_clients(applied: &AppliedEntry) -> Vec<NodeId> {
 /// leaves.
 fn lost_locks(applied: &AppliedEntry, kind: LockEffectKind, were_held: bool) -> Vec<&str> {
     let effects = effects_of(applied, kind).filter(|effect| (effect.token > 0) == were_held);
-    let locks: BTreeSet<&str> = effects.map(|effect| &*effect.resource).collect();
+    let locks = set_of(effects.map(|effect| &*effect.resource));
     locks.into_iter().collect()
 }
 
