@@ -381,7 +381,7 @@ pub fn make_self_contained(
     let run = run_and_settle(scenario.clone());
     match run.violations().iter().find(|v| v.rule == rule) {
         Some(violation) => {
-            let until_us = run.trace().record(violation.id).at_us;
+            let until_us = run.time_to_reach_us(violation.id);
             (
                 Scenario {
                     until_us,

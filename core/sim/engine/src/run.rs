@@ -480,6 +480,20 @@ impl Run {
         )
     }
 
+    /// How long a scenario must last for a replay to get to a violation.
+    #[doc(hidden)]
+    pub fn time_to_reach_us(&self, violation: RecordId) -> u64 {
+        let at_us = self.trace().record(violation).at_us;
+        match self.head.settling {
+            SettleState::Done {
+                checked_us,
+                recorded_us,
+                ..
+            } if recorded_us == at_us => checked_us,
+            _ => at_us,
+        }
+    }
+
     /// Whether anything will happen after the cursor without another action.
     pub fn has_pending_events(&self) -> bool {
         self.cursor().has_pending_events(&self.plan)

@@ -45,9 +45,10 @@ fn explain(violation: &ViolationReport) -> String {
 /// The scenario of a run, ending at its first violation. It includes the settling, if that came
 /// first.
 pub(crate) fn up_to_violation(run: &Run) -> Scenario {
-    let end_us = run.violations().first().map_or(run.now_us(), |violation| {
-        run.trace().record(violation.id).at_us
-    });
+    let end_us = run
+        .violations()
+        .first()
+        .map_or(run.now_us(), |violation| run.time_to_reach_us(violation.id));
     let mut scenario = Scenario {
         until_us: end_us,
         ..run.scenario().clone()
@@ -55,11 +56,6 @@ pub(crate) fn up_to_violation(run: &Run) -> Scenario {
     scenario
         .acts
         .retain(|planned| !matches!(planned.when, ActionTime::At(us) if us > end_us));
-    if !lightcone_engine::run(scenario.clone()).is_violated() {
-        // With routine traffic, a run is found to be quiet only when its next event is due. If the
-        // shortened scenario has lost the violation, extend it to that event.
-        scenario.until_us = run.fork().next_us().unwrap_or(end_us).max(end_us);
-    }
     scenario
 }
 

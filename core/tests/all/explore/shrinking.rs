@@ -196,3 +196,14 @@ fn retiming_slants_the_arrows_and_keeps_events_apart() {
         );
     }
 }
+
+/// `watches-fire` is a safety rule, but finds this violation only in the check at the end.
+#[test]
+fn a_minimised_run_lasts_until_its_final_check() {
+    let minimised = shrink(&builtin_scenario("zk-lock", "broken-watches"), 5).unwrap();
+    assert_eq!(
+        (minimised.violation.rule, minimised.settle),
+        ("watches-fire", false)
+    );
+    assert_reproduces_violation(&minimised);
+}

@@ -172,8 +172,8 @@ impl Candidate {
         let at_us = violation
             .as_ref()
             .map_or(run.now_us(), |v| run.trace().record(v.id).at_us);
-        if violation.is_some() && !settled {
-            truncate_scenario(&mut scenario, at_us);
+        if let Some(violation) = violation.as_ref().filter(|_| !settled) {
+            truncate_scenario(&mut scenario, run.time_to_reach_us(violation.id));
         }
         let records = violation.as_ref().map_or(run.trace().len(), |v| v.id + 1);
         CandidateResult {

@@ -33,8 +33,13 @@ pub(crate) enum SettleState {
         recovery_us: u64,
     },
     /// Liveness was checked. `still_active` is true if the deadline was reached first. A run that
-    /// ends before `checked_us` does not get that far.
-    Done { still_active: bool, checked_us: u64 },
+    /// ends before `checked_us` does not get that far, although the findings have the earlier time
+    /// `recorded_us`.
+    Done {
+        still_active: bool,
+        checked_us: u64,
+        recorded_us: u64,
+    },
 }
 
 impl SettleState {
@@ -173,6 +178,7 @@ impl World {
         self.settling = SettleState::Done {
             still_active,
             checked_us: event_us.unwrap_or(self.now_us),
+            recorded_us: self.now_us,
         };
         self.check_liveness(
             shared,
