@@ -129,6 +129,12 @@ impl RunRow<'_> {
         node
     }
 
+    /// The position of the lane that is nearest to one across the time axis.
+    fn nearest_lane(&self, y: f32) -> Option<f32> {
+        let lanes = self.painter.scene.lanes.iter().copied();
+        lanes.min_by(|a, b| (a - y).abs().total_cmp(&(b - y).abs()))
+    }
+
     /// The chips of one event are one label, so that they stay in a row.
     fn add_chips(&self, sketch: &mut Sketch) {
         let marks = &self.drawing.marks;
@@ -151,10 +157,13 @@ impl RunRow<'_> {
                 home.right() <= spots[next].x - sketch.chart.nodes[next].half.0 + CHIP_STEP_PX
             };
             let lead = middle - spots[row.start].x;
-            let offsets = match next {
+            let mut offsets = match next {
                 Some(next) if !has_room(&next) => vec![(0.0, (lead, 0.0))],
                 _ => offsets_of_chips(lead, (home.w, home.h)),
             };
+            // Nor may they be nearer to another lane than to their own.
+            let y = spots[row.start].at.1;
+            offsets.retain(|&(_, (_, dy))| self.nearest_lane(y + dy) == self.nearest_lane(y));
             let label = sketch.chart.add_label(Label {
                 anchor: Anchor::Offsets {
                     node: row.start,
