@@ -452,10 +452,7 @@ impl TraceChecker {
         }
         if why == "crash" && from == "M" {
             self.lost_lines += 1;
-            self.latest_writes.insert(
-                line.clone(),
-                self.memory.get(&line).cloned().unwrap_or_default(),
-            );
+            self.lose_writes(node, &line);
         } else if why == "crash" && self.is_moesi {
             self.orphans.insert(line.clone());
         }
@@ -485,6 +482,18 @@ impl TraceChecker {
             self.violated_rules.insert("single-writer");
         }
         self.check_clean(&line);
+    }
+
+    /// Memory has the latest values now, unless a switch has let a second cache modify the line.
+    fn lose_writes(&mut self, crashed: &str, line: &str) {
+        let mut left = self.memory.get(line).cloned().unwrap_or_default();
+        let latest = self.latest_writes.remove(line).unwrap_or_default();
+        left.extend(latest.into_iter().filter(|(key, value)| {
+            self.copies.iter().any(|((cache, held), (state, content))| {
+                cache != crashed && held == line && state == "M" && content.get(key) == Some(value)
+            })
+        }));
+        self.latest_writes.insert(line.into(), left);
     }
 
     fn apply_bus_transaction(&mut self, data: &Value) {

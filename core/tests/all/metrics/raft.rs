@@ -162,8 +162,7 @@ fn tenure(trace: &[Event], start: usize, end_us: Option<u64>, setup: &Value) -> 
             intervals.extend(tail(last_us, e.at_us, was_paused));
             last_us = e.at_us;
             was_paused = true;
-        } else if e.kind == "timeout" || e.is("receive", "success") && e["term"] == elected["term"]
-        {
+        } else if e.kind == "timeout" || follows(trace, e, &elected["term"]) {
             answers.extend([(text(&e.line["peer"]), e.at_us), (&e.node, e.at_us)]);
             let configuration = configuration(trace, e, setup);
             let medians = ["voters", "old_voters"].into_iter().filter_map(|set| {
@@ -185,6 +184,12 @@ fn tenure(trace: &[Event], start: usize, end_us: Option<u64>, setup: &Value) -> 
     }
     intervals.extend(end_us.and_then(|end_us| tail(last_us, end_us, was_paused)));
     intervals
+}
+
+/// Whether an event receives the answer to an append, and both are in this term.
+fn follows(trace: &[Event], e: &Event, term: &Value) -> bool {
+    let cause = |e: &Event| &trace[int(&e.line["cause"]) as usize];
+    e.is("receive", "success") && e["term"] == *term && cause(cause(e))["term"] == *term
 }
 
 fn ends_tenure(e: &Event) -> bool {

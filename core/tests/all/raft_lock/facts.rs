@@ -220,7 +220,8 @@ const VOTES: &[Reason] = &[
         at.after.of(at.gaps[0]).leads()
     }),
     ("has already voted for itself in this term", |at| {
-        at.after.of(at.subject()).vote.as_deref() == Some(at.subject())
+        let voter = at.after.of(at.subject());
+        voter.vote.as_deref() == Some(at.subject()) || voter.own_vote_term == Some(voter.term)
     }),
     ("ignores the request, because its own log", |at| {
         at.is_broken("learners-never-vote")
@@ -308,6 +309,9 @@ const ELECTIONS: &[Reason] = &[
 ];
 
 const LOGS: &[Reason] = &[
+    ("{} refuses, because it is already in term {}.", |at| {
+        at.data("term") < at.number(1) && at.own().term == at.number(1)
+    }),
     ("The preceding entry matches, so", |at| {
         let term = at.own().log.get(&at.data("prev_log_index"));
         term.is_none_or(|term| *term == at.data("prev_log_term"))

@@ -11,7 +11,10 @@ pub(super) struct Process {
     pub(super) role: String,
     pub(super) term: u64,
     pub(super) commit: u64,
+    /// The vote on its disk.
     pub(super) vote: Option<String>,
+    /// The last term in which it has voted for itself since it started.
+    pub(super) own_vote_term: Option<u64>,
     /// The term of each entry by its index. Those before a snapshot may be missing.
     pub(super) log: BTreeMap<u64, u64>,
     /// The replies to its vote requests: the voter, the reply's term, and whether it grants the vote.
@@ -88,6 +91,7 @@ impl State {
             "crash" => {
                 (process.is_down, process.is_paused, process.commit) = (true, false, 0);
                 process.replies.clear();
+                process.own_vote_term = None;
             }
             "pause" => process.is_paused = true,
             "resume" => process.is_paused = false,
@@ -101,6 +105,9 @@ impl State {
                 process.role = text(&data["role"]);
                 process.term = number(&data["term"]);
                 process.commit = number(&data["commit"]);
+                if process.role == "candidate" {
+                    process.own_vote_term = Some(process.term);
+                }
             }
             "receive" => {
                 process.commit = data["commit"].as_u64().unwrap_or(process.commit);
