@@ -31,7 +31,7 @@ so the server keeps only its last result. The setting semantics is:
 The rules always demand at most once, to show what the others risk.
 """
 
-from bisect import bisect
+from bisect import bisect, bisect_left, insort
 
 PROCESSES = {"client": 1, "server": 1}
 NETWORK = {"delay_ms": 15}
@@ -145,7 +145,7 @@ class Server:
     def start(self):
         self.disk.setdefault("balance", settings["balance"])
         self.disk.setdefault("log", [])  # executions, for the rules
-        self.disk.setdefault("xids", {})  # their xids, by client
+        self.disk.setdefault("xids", {})  # their sorted xids, by client
         if "last" not in self.disk or broken("forget"):
             self.disk["last"] = {}  # each client's last xid and result
         self.state = f"balance {self.disk['balance']}"
@@ -183,7 +183,7 @@ class Server:
         self.state = f"balance {new_balance}"
         self.disk["last"][client] = (xid, new_balance)
         self.disk["log"].append((client, xid, procedure, new_balance))
-        self.disk["xids"].setdefault(client, []).append(xid)
+        insort(self.disk["xids"].setdefault(client, []), xid)
 
 
 # --- Rules ---
@@ -217,10 +217,11 @@ def always_at_most_once(processes, disks):
     """The server executes no call twice."""
     for client, xid, _, _ in executions(disks)[-1:]:  # the latest
         # A call has the xids from its first up to the next call's.
-        firsts = [*disks[client]["made"], disks[client]["xid"] + 1]
-        position = bisect(firsts, xid, hi=len(firsts) - 1)
-        xids = range(firsts[position - 1], firsts[position])
-        if sum(map(executed_xids(client, disks).count, xids)) > 1:
+        firsts = disks[client]["made"]
+        call = bisect(firsts, xid)
+        xids = executed_xids(client, disks)
+        second = bisect_left(xids, firsts[call - 1]) + 1
+        if second < len(xids) and bisect(firsts, xids[second]) == call:
             return f"The server executed {client}'s call twice."
     return True
 
