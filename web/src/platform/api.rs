@@ -112,6 +112,20 @@ fn frame_with_panels(session: &Session) -> JsResult {
     Ok(snapshot.serialize(&serde_wasm_bindgen::Serializer::json_compatible())?)
 }
 
+#[split_point("tools")]
+fn trace(session: &Session) -> JsResult {
+    let list = Array::new();
+    for id in session.run().trace().ids() {
+        list.push(&JSON::parse(&session.run().json_line(id))?);
+    }
+    Ok(list.into())
+}
+
+#[split_point("tools")]
+fn hash(session: &Session) -> JsResult {
+    Ok(format!("{:016x}", session.run().hash()).into())
+}
+
 /// Adds the methods that move the cursor.
 fn add_seek_methods(api: &ApiBuilder) {
     api.add_mutator("seek", |session, event| {
@@ -172,24 +186,12 @@ pub(crate) fn install_api(
 
     api.add_mutator("load", load_scenario);
     api.add_method("loadPython", |_| Ok(super::python::load().into()));
-    api.add_mutator("act", |session, action| {
-        session
-            .apply_action_json(&to_json_text(&action)?)
-            .map_err(|e| js_error(&e))
-    });
+    api.add_mutator("act", act);
     add_seek_methods(&api);
 
     api.add_getter("frame", frame_with_panels);
-    api.add_getter("trace", |session| {
-        let list = Array::new();
-        for id in session.run().trace().ids() {
-            list.push(&JSON::parse(&session.run().json_line(id))?);
-        }
-        Ok(list.into())
-    });
-    api.add_getter("hash", |session| {
-        Ok(format!("{:016x}", session.run().hash()).into())
-    });
+    api.add_getter("trace", trace);
+    api.add_getter("hash", hash);
     api.add_getter("scenario", |session| {
         JSON::parse(&session.document.scenario().to_json())
     });
@@ -206,7 +208,15 @@ pub(crate) fn install_api(
     UNPUBLISHED_API.set(Some(api.object));
 }
 
+#[split_point("tools")]
+fn act(session: &mut Session, action: JsValue) -> Result<(), JsValue> {
+    session
+        .apply_action_json(&to_json_text(&action)?)
+        .map_err(|e| js_error(&e))
+}
+
 /// Replaces the run with a script or a scenario in JSON, and pauses it.
+#[split_point("tools")]
 fn load_scenario(session: &mut Session, scenario: JsValue) -> Result<(), JsValue> {
     let text = to_json_text(&scenario)?;
     let scenario = if scenario.is_string() && may_be_script(BUILT_IN, &text) {

@@ -6,10 +6,12 @@ use gloo_timers::callback::Timeout;
 use js_sys::{Array, Object, Reflect, Uint32Array};
 use lightcone_model::features::log_viewer::{MatchJob, Utf16Matches};
 use lightcone_model::page::platform::{Guard, Listener};
+use lightcone_split::split_point;
 use wasm_bindgen::prelude::*;
 use web_sys::Worker;
 
 /// Calls `on_result` with the matches or an error message. Dropping the result stops the worker.
+#[split_point("tools")]
 pub(crate) fn start_regex_worker(
     job: &MatchJob,
     on_result: Listener<Result<Utf16Matches, String>>,

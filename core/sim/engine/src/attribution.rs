@@ -6,6 +6,7 @@
 use crate::Run;
 use crate::event_pattern::{EventPattern, messages_of};
 use lightcone_scenario::{Element, Remark};
+use lightcone_split::split_point;
 use lightcone_trace::{Action, MessageId, RecordId, RecordKind};
 
 /// The record at which each record's chain of causes begins.
@@ -97,6 +98,7 @@ impl<'a> Attribution<'a> {
     }
 
     /// The inverse of [`Attribution::write`], with the event's pattern.
+    #[split_point("script", Attribution)]
     fn read(&self, action: &str, event: &str) -> Option<(RecordId, EventPattern)> {
         let action = match action {
             "" => None,

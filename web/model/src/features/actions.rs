@@ -15,7 +15,7 @@ use lightcone_engine::story::is_drawing;
 use lightcone_protocol::{LaneRequest, SituationSetup};
 use lightcone_spec::{LinkChange, Meaning, ParamType, Value};
 use lightcone_split::split_point;
-use lightcone_trace::{Action, NodeId};
+use lightcone_trace::{Action, MessageChange, MessageId, NodeId};
 
 /// The Raft paper recommends an election timeout of this many round trips (§5.6).
 const TIMEOUT_ROUND_TRIPS: u64 = 10;
@@ -60,6 +60,7 @@ pub fn perform(page: &mut Page, action: impl FnOnce(&mut Session)) {
     branches::announce_new_branch(page, previous_branch, effect);
 }
 
+#[split_point("script")]
 pub(crate) fn perform_action(page: &mut Page, action: Action) {
     // The situation records the role, so that a variant of the run crashes its own leader.
     if matches!(action, Action::Crash(_))
@@ -78,6 +79,22 @@ pub(crate) fn perform_action(page: &mut Page, action: Action) {
         }
     }
     perform_in_order(page, action);
+}
+
+/// Performs several actions at one instant, as one undo step with this name.
+#[split_point("script")]
+pub(crate) fn perform_all(page: &mut Page, actions: Vec<Action>, name: &str) {
+    perform(page, |s| s.apply_actions(actions, name));
+}
+
+#[split_point("script")]
+pub(crate) fn change_sent_message(page: &mut Page, id: MessageId, change: MessageChange) {
+    perform(page, |s| s.change_sent_message(id, change));
+}
+
+#[split_point("script")]
+pub(crate) fn send_along_arrow(page: &mut Page, request: Action, arrow: DrawnArrow) {
+    perform(page, |s| requests::send_along_arrow(s, request, arrow));
 }
 
 /// The situation that consists of this action.
@@ -100,6 +117,7 @@ fn perform_in_order(page: &mut Page, action: Action) {
     }
 }
 
+#[split_point("script")]
 pub(crate) fn perform_lane_request(page: &mut Page, node: NodeId, request: &LaneRequest) {
     let action = requests::from_lane(&page.store.read(), node, request);
     match action {
@@ -111,6 +129,7 @@ pub(crate) fn perform_lane_request(page: &mut Page, node: NodeId, request: &Lane
     }
 }
 
+#[split_point("script")]
 pub(crate) fn perform_json(page: &mut Page, json: &str) {
     let parsed = page.store.read().run().scenario().read_action(json);
     match parsed {
@@ -122,15 +141,14 @@ pub(crate) fn perform_json(page: &mut Page, json: &str) {
 
 /// Changes all links from the cursor on. A finished example is replayed from the start instead,
 /// because it contains none of the user's work.
+#[split_point("script")]
 pub(crate) fn set_network(page: &mut Page, change: LinkChange, name: &str) {
     let has_messages = page.store.read().run().trace().message_count() > 0;
     if has_messages && page.store.read().is_finished_example() {
         return replay_with_network(page, change, name);
     }
 
-    perform(page, |s| {
-        s.apply_actions(vec![Action::Network(change)], name)
-    });
+    perform_all(page, vec![Action::Network(change)], name);
 
     if change.loss_ppm > Some(0) && is_drawing(page.store.read().run().scenario()) {
         page.notices.info(
@@ -145,6 +163,7 @@ pub(crate) fn set_network(page: &mut Page, change: LinkChange, name: &str) {
     offer_longer_timeout(page, change);
 }
 
+#[split_point("script")]
 pub(crate) fn replay_with_network(page: &mut Page, change: LinkChange, name: &str) {
     let previous_branch = page.store.read().document.tree().current().id;
     if let Err(error) = page.store.change(|s| s.replay_with_network(change, name)) {
@@ -197,6 +216,7 @@ fn offer_longer_timeout(page: &mut Page, change: LinkChange) {
 }
 
 /// Makes the request for a drawn arrow, or returns the menu to open if several fit.
+#[split_point("script")]
 pub(crate) fn request_from_arrow(
     page: &mut Page,
     arrow: DrawnArrow,
@@ -232,7 +252,7 @@ pub(crate) fn request_from_arrow(
         }
         1 => {
             let request = options.remove(0).action;
-            perform(page, |s| requests::send_along_arrow(s, request, arrow));
+            send_along_arrow(page, request, arrow);
             None
         }
         _ => Some(MenuRequest {
@@ -300,7 +320,7 @@ pub(crate) fn trigger_situation(page: &mut Page, index: usize) {
         SituationSetup::Command { line, .. } => {
             let action = page.store.read().run().scenario().read_line(&line);
             match action {
-                Ok(action) => perform(page, |s| s.apply_actions(vec![action], situation.name)),
+                Ok(action) => perform_all(page, vec![action], situation.name),
                 Err(error) => page
                     .notices
                     .error(format!("{}: {}.", situation.name, error.what)),

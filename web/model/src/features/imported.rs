@@ -14,6 +14,7 @@ use lightcone_base::decode::truncate_to_bytes;
 use lightcone_base::format::{capitalised, pluralize};
 use lightcone_consistency::Verdict;
 use lightcone_export::table::TextTable;
+use lightcone_split::split_point;
 use std::ops::Range;
 
 /// A minified trace is one line of megabytes, so only the start of a line is shown.
@@ -158,6 +159,7 @@ impl ImportedFile {
     }
 
     /// The sections of the column, with their names.
+    #[split_point("tools", ImportedFile)]
     pub fn sections(&self) -> Vec<(Section, &'static str)> {
         let mut sections = Vec::new();
         if self.is_format_form_open() {

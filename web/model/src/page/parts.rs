@@ -14,6 +14,10 @@ use crate::session::Session;
 use lightcone_scenario::Labs;
 use lightcone_script as script;
 
+/// The keys of a scenario that need the part `script`. Remarks and hidden messages name their events
+/// in its words.
+const SCRIPT_KEYS: [&str; 4] = ["\"script\"", "\"remarks\"", "\"hidden\"", "\"shown\""];
+
 /// Code that the page downloads after its shell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
@@ -106,7 +110,7 @@ fn for_link_target(platform: &dyn Platform, target: &LinkTarget, fragment: &str)
     match target {
         LinkTarget::Builtin(lab, _) => vec![lab_part(platform.labs(), Some(lab))],
         LinkTarget::Run(json) if json.contains("\"faulty_script\"") => vec![Part::All],
-        LinkTarget::Run(json) if json.contains("\"script\"") => {
+        LinkTarget::Run(json) if SCRIPT_KEYS.iter().any(|key| json.contains(key)) => {
             vec![
                 lab_part(platform.labs(), lab_id_in_json(json)),
                 Part::SCRIPT,

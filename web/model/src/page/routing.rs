@@ -12,7 +12,7 @@ use crate::features::{
     branches, challenge, documents, experiment, explore, export, guide, history_check, imported,
     log_viewer, memory_trace, open_files, presentation, program, script, start,
 };
-use crate::session::{Arrangement, LiveCommand, PlayerCommand, StepEdit, ViewCommand, requests};
+use crate::session::{Arrangement, LiveCommand, PlayerCommand, StepEdit, ViewCommand};
 use lightcone_scenario::Audience;
 use lightcone_split::split_point;
 use std::rc::Rc;
@@ -93,7 +93,7 @@ impl Page {
             Command::Action(action) => actions::perform_action(self, action),
             Command::ActionJson(json) => actions::perform_json(self, &json),
             Command::ChangeSentMessage(id, change) => {
-                actions::perform(self, |s| s.change_sent_message(id, change))
+                actions::change_sent_message(self, id, change)
             }
             Command::RequestFromArrow {
                 arrow,
@@ -105,13 +105,13 @@ impl Page {
                 }
             }
             Command::SendAlongArrow(request, arrow) => {
-                actions::perform(self, |s| requests::send_along_arrow(s, request, arrow));
+                actions::send_along_arrow(self, request, arrow)
             }
             Command::SetNetwork(change, name) => actions::set_network(self, change, &name),
             Command::ReplayWithNetwork(change, name) => {
                 actions::replay_with_network(self, change, &name)
             }
-            Command::Actions(all, name) => actions::perform(self, |s| s.apply_actions(all, &name)),
+            Command::Actions(all, name) => actions::perform_all(self, all, &name),
             Command::LaneRequest(node, request) => {
                 actions::perform_lane_request(self, node, &request)
             }

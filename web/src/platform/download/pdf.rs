@@ -10,6 +10,7 @@ use lightcone_export::picture::Page;
 use lightcone_export::picture::pdf::{FontFiles, write_pages};
 use lightcone_model::features::export::text_notice;
 use lightcone_model::page::platform::FigureFile;
+use lightcone_split::split_point;
 use wasm_bindgen::JsCast;
 
 const FONTS: [&str; 2] = [
@@ -46,6 +47,7 @@ pub(crate) fn download_pdf(
 
 /// Browsers do not say which characters their fonts have, so this compares one with the box of a
 /// noncharacter.
+#[split_point("tools")]
 pub(crate) fn has_glyph(character: char) -> bool {
     character.is_whitespace()
         || glyph_pixels(character).is_none_or(|drawn| Some(drawn) != glyph_pixels(char::MAX))

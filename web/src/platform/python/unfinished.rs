@@ -4,6 +4,7 @@
 use crate::platform::{WebStorage, query_param};
 use lightcone_model::features::embed::embedded_parts;
 use lightcone_model::persistence::storage::{Storage, StorageArea};
+use lightcone_split::split_point;
 use std::cell::{Cell, RefCell};
 
 /// Storage key of the fingerprints, separated by spaces, newest last.
@@ -76,6 +77,7 @@ pub(super) fn set_unfinished(fingerprint: Fingerprint, is_unfinished: bool) {
 }
 
 /// Allows the program that was held back last to run.
+#[split_point("tools")]
 pub(crate) fn allow_unfinished_program() {
     if let Some(fingerprint) = LAST_BLOCKED.take() {
         BLOCKED.with_borrow_mut(|blocked| blocked.retain(|other| *other != fingerprint));

@@ -232,20 +232,26 @@ impl App {
                     {on_command}
                 />
                 if let Some(tool) = tool {
-                    <ToolPane
-                        model={model.clone()}
-                        {tool}
-                        is_maximised={page.layout.main_area == MainArea::Whole}
-                        {on_command}
-                    >
-                        { self.tool_view(tool, model.clone(), on_command) }
-                    </ToolPane>
+                    { self.tool_pane(tool, model, on_command) }
                 }
             </>
         }
     }
 
     #[split_point("tools", App)]
+    fn tool_pane(&self, tool: Tool, model: &Model, on_command: &Callback<Command>) -> Html {
+        html! {
+            <ToolPane
+                model={model.clone()}
+                {tool}
+                is_maximised={self.page.layout.main_area == MainArea::Whole}
+                {on_command}
+            >
+                { self.tool_view(tool, model.clone(), on_command) }
+            </ToolPane>
+        }
+    }
+
     fn tool_view(&self, tool: Tool, model: Model, on_command: &Callback<Command>) -> Html {
         match tool {
             Tool::Events => html! {

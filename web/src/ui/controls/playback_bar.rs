@@ -89,7 +89,7 @@ pub(crate) fn PlaybackBar(
             if let Some(actions) = actions {
                 { actions.clone() }
             } else if s.document.tree().branches().len() > 1 {
-                <BranchMenu model={model.clone()} {on_command} />
+                { deferred!(<BranchMenu model={model.clone()} {on_command} />) }
             }
         </footer>
     }

@@ -319,10 +319,15 @@ fn explain_handler(s: &Session, id: RecordId) -> Option<String> {
     if let Some(text) = s.run().narrated_text(id) {
         return Some(text);
     }
-    let is_due =
-        !s.player.playback.is_playing() && s.run().trace().record(id).kind != RecordKind::Violation;
-    let handler = is_due.then(|| s.debugger().handler(id))??;
-    s.run().explain_handler(&handler)
+    let is_due = s.document.program().is_some()
+        && !s.player.playback.is_playing()
+        && s.run().trace().record(id).kind != RecordKind::Violation;
+    is_due.then(|| trace_handler(s, id))?
+}
+
+#[split_point("program")]
+fn trace_handler(s: &Session, id: RecordId) -> Option<String> {
+    s.run().explain_handler(&*s.debugger().handler(id)?)
 }
 
 fn brief_reason(text: &str) -> &str {

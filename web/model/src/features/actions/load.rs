@@ -31,7 +31,7 @@ pub(crate) fn generate(page: &mut Page, index: usize) {
             .notices
             .error("No process in this run accepts the requests of this load.".into()),
         Ok(workloads) => {
-            actions::perform(page, |s| s.apply_actions(workloads, "generate load"));
+            actions::perform_all(page, workloads, "generate load");
             page.handle_screen_command(ScreenCommand::OpenTool(Some(Tool::Metrics)));
             if let Some((field, json)) = missing
                 && !page.notices.is_error()

@@ -240,7 +240,7 @@ impl Command {
             Command::EditSteps(_) | Command::SetSetupField(..) => {
                 EDITS_SCRIPT.about(Run).in_part(Part::DETAILS)
             }
-            Command::EditVisibility(_) => CHANGES.about(Record),
+            Command::EditVisibility(_) => ACTS.about(Record),
             Command::GenerateLoad(_) => EDITS_SCRIPT.about(Run).in_part(Part::All),
             Command::Draw(_) => EDITS_SCRIPT.about(Process).in_part(Part::All),
 

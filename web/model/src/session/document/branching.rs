@@ -1,5 +1,6 @@
 //! Branches and their comparison, and undo and redo.
 
+use super::branch_tree::Branch;
 use super::planned_actions::with_stable_references;
 use super::rebuild::display_setting;
 use super::undo::{Typing, UndoStep};
@@ -12,6 +13,7 @@ use lightcone_base::json::InputError;
 use lightcone_diagram::DiagramIndex;
 use lightcone_engine::Run;
 use lightcone_scenario::Scenario;
+use lightcone_split::split_point;
 use lightcone_trace::ActionTime;
 
 /// Label of the undo step for a guide's changes.
@@ -401,6 +403,17 @@ impl Session {
         step.label
     }
 
+    #[split_point("tools", Session)]
+    fn comparison_with(&mut self, branch: &Branch) -> Comparison {
+        let run = self.document.run_cache.take_or_rebuild(branch);
+        let fork = run.fork();
+        self.document.run_cache.insert(branch.id, run);
+        let now_us = self.player.playback.now_us();
+        let mut comparison = Comparison::new(self.run(), branch.id, fork, now_us);
+        comparison.seek(now_us);
+        comparison
+    }
+
     /// `None` ends the comparison.
     pub fn compare_with(&mut self, other: Option<BranchId>) {
         let current = self.document.tree.current().id;
@@ -408,15 +421,7 @@ impl Session {
             .filter(|&id| id != current)
             .and_then(|id| self.document.tree.find(id))
             .cloned();
-        self.document.comparison = branch.map(|branch| {
-            let run = self.document.run_cache.take_or_rebuild(&branch);
-            let fork = run.fork();
-            self.document.run_cache.insert(branch.id, run);
-            let mut comparison =
-                Comparison::new(self.run(), branch.id, fork, self.player.playback.now_us());
-            comparison.seek(self.player.playback.now_us());
-            comparison
-        });
+        self.document.comparison = branch.map(|branch| self.comparison_with(&branch));
         self.viewer().unfit_axis_for_comparison();
     }
 

@@ -6,6 +6,7 @@ use crate::session::Session;
 use lightcone_diagram::listed_kind;
 use lightcone_engine::Attribution;
 use lightcone_scenario::{Element, Visibility};
+use lightcone_split::split_point;
 use lightcone_trace::{MessageId, NodeId};
 
 #[derive(Clone, Debug, PartialEq)]
@@ -68,6 +69,7 @@ impl VisibilityEdit {
     }
 }
 
+#[split_point("script")]
 pub(crate) fn edit_visibility(s: &mut Session, edit: VisibilityEdit) {
     let label = match edit {
         VisibilityEdit::Show(_) | VisibilityEdit::Reset => "show a part of the diagram",
