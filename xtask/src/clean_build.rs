@@ -11,18 +11,19 @@ pub(crate) const TARGET_FOLDER: &str = "target/clean";
 
 /// A cargo command with these arguments and flags for rustc.
 pub(crate) fn clean_cargo(root: &Path, args: &[&str], flags: &[&str]) -> Command {
-    let mut all_flags = OsString::from(
-        flags
-            .iter()
-            .flat_map(|flag| [flag, "\u{1f}"])
-            .collect::<String>(),
-    );
-    all_flags.push(path_flags());
     let mut build = cargo(root, args);
     build
         .args(["--target-dir", TARGET_FOLDER])
-        .env("CARGO_ENCODED_RUSTFLAGS", all_flags);
+        .env("CARGO_ENCODED_RUSTFLAGS", encode_flags(flags));
     build
+}
+
+/// These flags and the [`path_flags`], as Cargo reads them from its variable.
+pub(crate) fn encode_flags(flags: &[&str]) -> OsString {
+    let separated = flags.iter().flat_map(|flag| [flag, "\u{1f}"]);
+    let mut encoded = OsString::from(separated.collect::<String>());
+    encoded.push(path_flags());
+    encoded
 }
 
 /// Flags that keep local paths out of panic messages. Those of our crates are relative already, and

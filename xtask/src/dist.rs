@@ -12,9 +12,9 @@ use std::process::{Command, ExitCode};
 /// The version of the npm package with wasm-opt, and the minimum version accepted from PATH.
 const BINARYEN: (&str, u32) = ("132.0.0", 132);
 
-/// The features of rustc's wasm target, without which wasm-opt rejects the file. `--all-features`
+/// The features that the page is compiled with, without which wasm-opt rejects the file. `--all-features`
 /// would rewrite imports into types that browsers reject.
-const FEATURES: [&str; 8] = [
+const FEATURES: [&str; 9] = [
     "--enable-bulk-memory",
     "--enable-bulk-memory-opt",
     "--enable-call-indirect-overlong",
@@ -23,11 +23,19 @@ const FEATURES: [&str; 8] = [
     "--enable-nontrapping-float-to-int",
     "--enable-reference-types",
     "--enable-sign-ext",
+    "--enable-simd",
 ];
 
-/// Sorting by name puts the copies of a generic function side by side, where gzip finds them. The
-/// download is 7% smaller than with `-Oz`, whose inlining makes the code less repetitive.
-const PASSES: [&str; 2] = ["-O1", "--reorder-functions-by-name"];
+/// Sorting by name puts the copies of a generic function side by side, where gzip finds them. Inlining
+/// and the skipped passes make the code shorter but less repetitive, and so the download larger.
+const PASSES: [&str; 6] = [
+    "--no-inline=*",
+    "-Os",
+    "--skip-pass=merge-similar-functions",
+    "--skip-pass=local-cse",
+    "--skip-pass=code-folding",
+    "--reorder-functions-by-name",
+];
 
 pub(crate) fn run(root: &Path, args: &[String]) -> Result<ExitCode, Failure> {
     refuse_arguments("dist", args)?;

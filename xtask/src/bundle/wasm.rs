@@ -1,7 +1,7 @@
 //! Builds the page's wasm files and the script that loads them, with content hashes in their names.
 
 use super::{BuildKind, Bundler, Link, in_parallel, write_with_hash};
-use crate::clean_build::path_flags;
+use crate::clean_build::encode_flags;
 use crate::files::{self, fingerprint};
 use crate::process::{cargo, command, run, target_folder};
 use crate::tools::WASM_TARGET;
@@ -14,13 +14,20 @@ use std::path::{Path, PathBuf};
 /// wasm-opt takes seconds to start, which a smaller chunk does not repay.
 const OPTIMISED_BYTES_MIN: usize = 20_000;
 
+/// Vector instructions copy a struct in fewer bytes. Counting an instruction as 8 instead of 5 makes
+/// LLVM inline less. Inlining much less than that slows the page down by a fifth.
+const SIZE_FLAGS: [&str; 2] = [
+    "-Ctarget-feature=+simd128",
+    "-Cllvm-args=-inline-instr-cost=8",
+];
+
 /// The variable with the flags for the optimised page; `None` if the user has set their own flags.
 pub(crate) fn release_flags() -> Option<(&'static str, OsString)> {
     let variables = ["CARGO_ENCODED_RUSTFLAGS", "RUSTFLAGS"];
     variables
         .iter()
         .all(|name| std::env::var_os(name).is_none())
-        .then(|| (variables[0], path_flags()))
+        .then(|| (variables[0], encode_flags(&SIZE_FLAGS)))
 }
 
 impl Bundler<'_> {
