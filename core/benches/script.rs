@@ -67,7 +67,7 @@ fn time_long_script(line_count: usize) {
         seconds / f64::from(run.position())
     });
     println!(
-        "long Raft script: {:.1} times an idle run for each event (aim: 5)",
+        "long Raft script: {:.1} times an idle run for each event (aim: 2)",
         busy / idle
     );
 }

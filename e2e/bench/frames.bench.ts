@@ -135,7 +135,7 @@ test('time per frame', async ({ page, browser }) => {
     await showView(page, 'System');
     const times = await measure(page);
     const [total, script, style, layout] = times.map((ms) => ms.toFixed(1));
-    const ratio = reference ? `, ${(times[0]! / reference).toFixed(2)} times RaftScope` : '';
+    const ratio = reference ? `, ${(times[0]! / reference).toFixed(2)} times RaftScope (aim: 0.4)` : '';
     console.log(`${link}: ${total} ms per frame (script ${script}, style ${style}, layout ${layout})${ratio}`);
   }
 });

@@ -55,7 +55,7 @@ async function scriptPerFrame(page: Page, times: number, each: (i: number) => Pr
 }
 
 for (const [events, target] of [
-  [10_000, 150],
+  [10_000, 100],
   [100_000, 600],
 ] as const) {
   test(`${events} events`, async ({ page }) => {
