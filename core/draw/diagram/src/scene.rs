@@ -445,20 +445,13 @@ impl Scene {
 
     /// A point's coordinates along and across the time axis.
     pub fn along(&self, p: Point) -> Point {
-        if self.orientation == Orientation::Down {
-            transposed(p)
-        } else {
-            p
-        }
+        self.orientation.time_first(p)
     }
 
     /// Start and length of the plot along the time axis, in pixels.
     pub fn plot_span(&self) -> (f32, f32) {
-        match (self.plot, self.orientation) {
-            (None, _) => (0.0, 1.0),
-            (Some(p), Orientation::Right) => (p.x, p.w),
-            (Some(p), Orientation::Down) => (p.y, p.h),
-        }
+        let plot = self.plot.map(|plot| self.orientation.rect_time_first(plot));
+        plot.map_or((0.0, 1.0), |plot| (plot.x, plot.w))
     }
 
     /// The event whose chip is at a point, or else the nearest event within reach.
@@ -527,7 +520,12 @@ impl Scene {
         {
             return Some(name.node);
         }
-        let distance = |at: &f32| (at - self.along(p).1).abs();
+        self.lane_with_nearest_middle(self.along(p).1)
+    }
+
+    /// `across` is a position across the time axis.
+    pub(crate) fn lane_with_nearest_middle(&self, across: f32) -> Option<NodeId> {
+        let distance = |at: &f32| (at - across).abs();
         let (lane, _) = self
             .lanes
             .iter()

@@ -322,7 +322,7 @@ fn explain_handler(s: &Session, id: RecordId) -> Option<String> {
     let is_due = s.document.program().is_some()
         && !s.player.playback.is_playing()
         && s.run().trace().record(id).kind != RecordKind::Violation;
-    is_due.then(|| trace_handler(s, id))?
+    if is_due { trace_handler(s, id) } else { None }
 }
 
 #[split_point("program")]

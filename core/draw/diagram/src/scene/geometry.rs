@@ -23,10 +23,11 @@ impl Rect {
 
     #[inline]
     pub fn overlaps(&self, other: &Rect) -> bool {
-        self.x < other.right()
-            && other.x < self.right()
-            && self.y < other.bottom()
-            && other.y < self.bottom()
+        // This has no branches, since a processor cannot predict which comparison will fail.
+        (self.x < other.right())
+            & (other.x < self.right())
+            & (self.y < other.bottom())
+            & (other.y < self.bottom())
     }
 
     pub fn contains(&self, p: Point) -> bool {
@@ -71,6 +72,24 @@ pub enum Orientation {
     Right,
     /// Downwards: lanes are columns.
     Down,
+}
+
+impl Orientation {
+    /// A point's coordinates along and across the time axis. Applying this again gives the point back.
+    pub(crate) fn time_first(self, (x, y): Point) -> Point {
+        match self {
+            Orientation::Right => (x, y),
+            Orientation::Down => (y, x),
+        }
+    }
+
+    /// Like [`Orientation::time_first`], for a rectangle.
+    pub(crate) fn rect_time_first(self, rect: Rect) -> Rect {
+        match self {
+            Orientation::Right => rect,
+            Orientation::Down => rect.transposed(),
+        }
+    }
 }
 
 pub fn distance(a: Point, b: Point) -> f32 {

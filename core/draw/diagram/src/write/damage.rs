@@ -37,19 +37,6 @@ fn around_points(points: &[Point], width: f32) -> Rect {
         .unwrap_or_default()
 }
 
-/// A point with its position along the time axis first. Applying this again gives the point back.
-fn time_first(orientation: Orientation, (x, y): Point) -> Point {
-    match orientation {
-        Orientation::Right => (x, y),
-        Orientation::Down => (y, x),
-    }
-}
-
-fn rect_time_first(orientation: Orientation, rect: Rect) -> Rect {
-    let [(x, y), (w, h)] = [(rect.x, rect.y), (rect.w, rect.h)].map(|p| time_first(orientation, p));
-    Rect { x, y, w, h }
-}
-
 impl Shape {
     /// A rectangle outside which the shape paints nothing, if lines have round joins.
     pub fn painted_bounds(&self) -> Rect {
@@ -124,7 +111,7 @@ impl Repaint {
             };
         }
         let scroll = Scroll::between(earlier, scene, scale);
-        let turned = |rect: Rect| rect_time_first(scene.orientation, rect);
+        let turned = |rect: Rect| scene.orientation.rect_time_first(rect);
         let all = turned(whole(scene));
         let mut is_damaged = vec![false; (all.w / STRIP_PX) as usize + 1];
         let mut add = |rect: Rect| {
@@ -369,7 +356,7 @@ impl Moved<'_> {
         let old = Vec::from_iter(old.iter().map(|(x, y)| (x + self.distance_px, *y)));
         let mut add_points = |points: &[Point]| {
             let area = around_points(points, width).padded(MARGIN_PX, MARGIN_PX);
-            add(rect_time_first(self.orientation, area));
+            add(self.orientation.rect_time_first(area));
         };
         for i in 0..old.len() {
             let next = (i + 1) % old.len();
@@ -385,7 +372,7 @@ impl Moved<'_> {
 
     /// The corners, each with its time first, and the line width of a shape that is filled evenly.
     fn stretchable_outline(&self, shape: &Shape) -> Option<(Vec<Point>, f32)> {
-        let turned = |point: &Point| time_first(self.orientation, *point);
+        let turned = |point: &Point| self.orientation.time_first(*point);
         let (points, width) = match shape {
             Shape::Line {
                 from,

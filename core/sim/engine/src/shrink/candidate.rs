@@ -172,7 +172,7 @@ impl Candidate {
         let at_us = violation
             .as_ref()
             .map_or(run.now_us(), |v| run.trace().record(v.id).at_us);
-        if let Some(violation) = violation.as_ref().filter(|_| !settled) {
+        if !settled && let Some(violation) = &violation {
             truncate_scenario(&mut scenario, run.time_to_reach_us(violation.id));
         }
         let records = violation.as_ref().map_or(run.trace().len(), |v| v.id + 1);

@@ -5,7 +5,7 @@ use super::footprint::{Footprint, FootprintIndex};
 use super::routing::{CLEARANCE, route, route_loop};
 use crate::scene::geometry::{Orientation, direction, distance, distance_to_segment};
 use crate::scene::{Point, Rect};
-use lightcone_base::sort::{sort, sort_by_key};
+use lightcone_base::sort::sort_by_key;
 
 /// The prices of the faults that no push is too long to avoid: a label that lies on an arrow, an
 /// arrow through a foreign mark, and a needed label that is left out.
@@ -390,27 +390,30 @@ impl<'a> Board<'a> {
     /// The number of foreign marks that a path comes too close to, with or without the chips.
     pub(super) fn count_touched(&self, arrow: usize, path: &[Point], has_chips: bool) -> usize {
         let own = self.chart.arrows[arrow];
-        let mut touched = Vec::new();
+        let (mut events, mut chips) = (Vec::new(), Vec::new());
         for &[from, to] in path.array_windows() {
             let corridor = Footprint::of_segment(from, to, 2.0 * CLEARANCE);
             self.inks.visit_overlapping(&corridor, |_, ink| match ink {
-                Ink::Node(Part::Mark, node) if node != own.tail && node != own.head => {
-                    // An event counts twice, because it would seem to relay the message.
-                    touched.extend([(0, node), (1, node)]);
+                Ink::Node(Part::Mark, node)
+                    if node != own.tail && node != own.head && !events.contains(&node) =>
+                {
+                    events.push(node);
                 }
-                Ink::Label(label, _) if has_chips && self.chart.labels[label].is_chip() => {
-                    let area = self.area_of(ink);
-                    touched.extend(
-                        area.filter(|area| area.overlaps(&corridor))
-                            .map(|_| (2, label)),
-                    );
+                Ink::Label(label, _)
+                    if has_chips
+                        && self.chart.labels[label].is_chip()
+                        && !chips.contains(&label)
+                        && self
+                            .area_of(ink)
+                            .is_some_and(|area| area.overlaps(&corridor)) =>
+                {
+                    chips.push(label);
                 }
                 _ => {}
             });
         }
-        sort(&mut touched);
-        touched.dedup();
-        touched.len()
+        // An event counts twice, because it would seem to relay the message.
+        2 * events.len() + chips.len()
     }
 
     fn shapes_of_arrow(&self, arrow: usize) -> impl Iterator<Item = Footprint> {

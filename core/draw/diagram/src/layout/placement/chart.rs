@@ -194,11 +194,8 @@ pub(crate) struct Chart {
 
 impl Chart {
     /// Converts between what the reader sees and the chart's coordinates, either way.
-    pub(crate) fn turned(&self, (x, y): Point) -> Point {
-        match self.orientation {
-            Orientation::Right => (x, y),
-            Orientation::Down => (y, x),
-        }
+    pub(crate) fn turned(&self, point: Point) -> Point {
+        self.orientation.time_first(point)
     }
 
     pub(crate) fn add_node(&mut self, node: Node) -> usize {

@@ -133,26 +133,10 @@ struct Entry<T> {
 /// An entry in one bucket. Its bounds rule out most entries, so the bucket has them side by side.
 #[derive(Clone, Copy)]
 struct Slot {
-    edges: Edges,
+    bounds: Rect,
     entry: usize,
     /// Whether the entry is in the previous bucket too.
     is_continued: bool,
-}
-
-/// The left, top, right and bottom of an upright rectangle.
-#[derive(Clone, Copy)]
-struct Edges([f32; 4]);
-
-impl Edges {
-    fn of(rect: &Rect) -> Edges {
-        Edges([rect.x, rect.y, rect.right(), rect.bottom()])
-    }
-
-    /// This has no branches, since a processor cannot predict which comparison will fail.
-    fn overlaps(self, Edges(other): Edges) -> bool {
-        let [left, top, right, bottom] = self.0;
-        (left < other[2]) & (other[0] < right) & (top < other[3]) & (other[1] < bottom)
-    }
 }
 
 /// Footprints with a value each, in buckets along the time axis.
@@ -195,12 +179,9 @@ impl<T: Copy> FootprintIndex<T> {
     }
 
     fn buckets_of(&self, bounds: &Rect) -> Range<usize> {
-        let (start, end) = match self.orientation {
-            Orientation::Right => (bounds.x, bounds.right()),
-            Orientation::Down => (bounds.y, bounds.bottom()),
-        };
+        let bounds = self.orientation.rect_time_first(*bounds);
         let bucket = |at: f32| ((at / BUCKET_PX) as usize).min(self.last_bucket);
-        bucket(start)..bucket(end) + 1
+        bucket(bounds.x)..bucket(bounds.right()) + 1
     }
 
     pub fn insert(&mut self, footprint: Footprint, value: T) {
@@ -211,7 +192,7 @@ impl<T: Copy> FootprintIndex<T> {
         }
         for bucket in buckets.clone() {
             self.buckets[bucket].push(Slot {
-                edges: Edges::of(&bounds),
+                bounds,
                 entry: self.entries.len(),
                 is_continued: bucket > buckets.start,
             });
@@ -239,12 +220,11 @@ impl<T: Copy> FootprintIndex<T> {
     ) -> bool {
         let bounds = footprint.bounds();
         let Range { start, end } = self.buckets_of(&bounds);
-        let edges = Edges::of(&bounds);
         for bucket in start..end.min(self.buckets.len()) {
             for slot in &self.buckets[bucket] {
                 // An entry counts in the first bucket that it shares with the footprint.
                 let is_seen = slot.is_continued & (bucket > start);
-                if is_seen | !slot.edges.overlaps(edges) {
+                if is_seen | !slot.bounds.overlaps(&bounds) {
                     continue;
                 }
                 let entry = &self.entries[slot.entry];
