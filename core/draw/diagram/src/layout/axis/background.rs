@@ -195,14 +195,9 @@ impl RunRow<'_> {
             self.painter.add(Shape::Fill(bar), ColourRole::Muted, 0.7);
         }
 
-        let marked = self
-            .drawing
-            .faults()
-            .iter()
-            .chain(&self.view.pointer.hits)
-            .filter(|id| self.drawing.records.contains(id));
-        for id in marked.copied().take(DENSE_MARKS_MAX).collect::<Vec<_>>() {
-            self.draw_lone_mark(id);
+        for (id, spot) in self.lone_marks() {
+            self.painter
+                .draw_event(id, &spot, self.emphasis(&|other| other == id));
         }
     }
 
@@ -233,13 +228,19 @@ impl RunRow<'_> {
         counts
     }
 
-    fn draw_lone_mark(&mut self, id: RecordId) {
-        let Some(lane) = self.drawing.lanes.open(self.drawing.node_of(id)) else {
-            return;
+    /// The only marks of a dense view.
+    pub(super) fn lone_marks(&self) -> Vec<(RecordId, MarkSpot)> {
+        let with_spot = |&id: &RecordId| {
+            let lane = self.drawing.lanes.open(self.drawing.node_of(id))?;
+            let at = (self.projection.x_of(id), self.lane_y(lane));
+            let spot = MarkSpot::new(self.drawing.kind_of(id), lane, at, ColourRole::Text);
+            Some((id, spot))
         };
-        let at = (self.projection.x_of(id), self.lane_y(lane));
-        let spot = MarkSpot::new(self.drawing.kind_of(id), lane, at, ColourRole::Text);
-        self.painter
-            .draw_event(id, &spot, self.emphasis(&|other| other == id));
+        let marked = self.drawing.faults().iter().chain(&self.view.pointer.hits);
+        let in_view = marked.filter(|id| self.drawing.records.contains(id));
+        in_view
+            .take(DENSE_MARKS_MAX)
+            .filter_map(with_spot)
+            .collect()
     }
 }

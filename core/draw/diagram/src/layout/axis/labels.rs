@@ -82,7 +82,12 @@ impl RunRow<'_> {
         if !self.is_draft {
             self.add_cuts(&mut sketch);
         }
-        if !self.drawing.is_dense {
+        if self.drawing.is_dense {
+            for (id, spot) in self.lone_marks() {
+                let node = self.node_of_spot(&spot, &|other| other == id);
+                sketch.add_node(node, spot.x, Some(id));
+            }
+        } else {
             self.add_clocks(&mut sketch);
             let with_callouts = self.add_steps(&mut sketch, lines);
             self.add_notes(&mut sketch, &with_callouts);
@@ -107,7 +112,11 @@ impl RunRow<'_> {
         if self.is_in_box(spot.x, spot.lane) {
             return Node::point(y);
         }
+        self.node_of_spot(spot, &|id| mark.stands_for(id))
+    }
 
+    fn node_of_spot(&self, spot: &MarkSpot, stands_for: &dyn Fn(RecordId) -> bool) -> Node {
+        let y = spot.at.1;
         let area = self.painter.spot_rect(spot);
         let mut node = match (&spot.chip, spot.pin) {
             // The tip of a mark that is stacked beside its lane must not reach the word there.
@@ -119,7 +128,7 @@ impl RunRow<'_> {
         node.y = y;
         node.half = (area.w / 2.0, area.h / 2.0);
         // A click must move no label, so only the rings of violations take room.
-        let emphasis = self.emphasis(&|id| mark.stands_for(id));
+        let emphasis = self.emphasis(stands_for);
         if (emphasis.is_wrong || emphasis.is_involved) && spot.chip.is_none() {
             let radius = node.half.0 + RING_PX;
             node.parts
@@ -127,12 +136,6 @@ impl RunRow<'_> {
             node.half = (radius, radius);
         }
         node
-    }
-
-    /// The position of the lane that is nearest to one across the time axis.
-    fn nearest_lane(&self, y: f32) -> Option<f32> {
-        let lanes = self.painter.scene.lanes.iter().copied();
-        lanes.min_by(|a, b| (a - y).abs().total_cmp(&(b - y).abs()))
     }
 
     /// The chips of one event are one label, so that they stay in a row.
@@ -163,7 +166,9 @@ impl RunRow<'_> {
             };
             // Nor may they be nearer to another lane than to their own.
             let y = spots[row.start].at.1;
-            offsets.retain(|&(_, (_, dy))| self.nearest_lane(y + dy) == self.nearest_lane(y));
+            let lane_at = |y: f32| self.painter.scene.lane_with_nearest_middle(y);
+            let own_lane = lane_at(y);
+            offsets.retain(|&(_, (_, dy))| lane_at(y + dy) == own_lane);
             let label = sketch.chart.add_label(Label {
                 anchor: Anchor::Offsets {
                     node: row.start,
