@@ -372,6 +372,30 @@ fn a_note_stays_with_its_action_while_the_script_is_typed() {
 }
 
 #[test]
+fn notes_from_before_the_first_step_join_its_own_and_are_edited_with_them() {
+    let mut tab = written("P1 send P2 tea\nP2 send P3 milk");
+    let note = |tab: &mut Tab, index, text: &str| {
+        tab.run(Command::EditSteps(StepEdit::SetNotes(index, text.into())));
+    };
+    let first_notes = |tab: &Tab| tab.session().view.story.steps()[0].event.step.notes.clone();
+    note(&mut tab, 1, "Second.");
+    note(&mut tab, 0, "First.");
+
+    // Only an edit of the run, or of its file, leaves notes on an event that no step covers.
+    let mut file = tab.scenario();
+    let remarks = file["remarks"].as_array_mut().unwrap();
+    let mut hidden = remarks[1].clone();
+    hidden.as_object_mut().unwrap().remove("notes");
+    hidden["hidden"] = true.into();
+    remarks.push(hidden);
+    tab.run(Command::OpenText(file.to_string()));
+    assert_eq!(first_notes(&tab), "First.\nSecond.");
+
+    note(&mut tab, 0, "Both.");
+    assert_eq!(first_notes(&tab), "Both.");
+}
+
+#[test]
 fn a_rewritten_sentence_survives_another_action_and_another_delay() {
     let mut tab = Tab::at_end("raft-lock", "intro");
     click(&mut tab, &["crash S1"]);

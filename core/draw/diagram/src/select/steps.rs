@@ -121,7 +121,6 @@ impl ScriptedSteps {
         let attached = remarks.iter().zip(&remark_events);
         let mut attached =
             Vec::from_iter(attached.filter_map(|(remark, id)| Some(((*id)?, remark))));
-        // Notes go to the step that covers their event, which a sentence may have added.
         sort_by_key(&mut attached, |(id, _)| *id);
 
         let with_sentence = attached
@@ -138,8 +137,13 @@ impl ScriptedSteps {
         rewritten.extend(breaks.into_iter().map(|id| (id, Rewriting::Remark)));
 
         let mut steps = steps.with_violation(run);
+        // An edit may have brought several remarks to one event.
+        for remarks in attached.chunk_by(|a, b| a.0 == b.0) {
+            steps.apply_remarks(remarks);
+        }
+        // Notes go to the step that covers their event, so all steps must be there first.
         for (id, remark) in attached {
-            steps.apply_remark(id, remark);
+            steps.add_notes(id, &remark.notes);
         }
         let drawn = steps.events.iter_mut().filter(|event| event.step.figure);
         for (number, event) in (1..).zip(drawn) {
@@ -225,40 +229,45 @@ impl ResolvedSteps {
         resolved
     }
 
-    fn apply_remark(&mut self, id: RecordId, remark: &Remark) {
-        let position = self.count_before(id);
-        let begins_step = self
-            .events
-            .get(position)
-            .is_some_and(|event| event.id == id);
-        if remark.is_hidden && begins_step {
-            self.events.remove(position);
-            return;
-        }
-        if !remark.says.is_empty() {
-            if !begins_step {
-                let mut added = KeyEvent::automatic(id, "");
-                added.step.event.clone_from(&remark.event);
-                self.events.insert(position, added);
-            }
-            let step = &mut self.events[position].step;
-            step.says.clone_from(&remark.says);
-            step.figure = true;
-        }
+    /// Hides, adds or rewrites the step at one event. The user's notes take the place of its own.
+    fn apply_remarks(&mut self, remarks: &[(RecordId, &Remark)]) {
+        let (id, first) = remarks[0];
+        let remarks = remarks.iter().map(|(_, remark)| remark);
+        let sentences = remarks.clone().map(|remark| remark.says.as_str());
+        let says = Vec::from_iter(sentences.filter(|says| !says.is_empty())).join(" ");
 
-        let covering = self.count_before(id + 1).saturating_sub(1);
-        if let Some(event) = self
-            .events
-            .get_mut(covering)
-            .filter(|_| !remark.notes.is_empty())
-        {
-            // Two steps with notes may have become one.
-            let notes = &mut event.step.notes;
-            if begins_step || notes.is_empty() {
-                notes.clone_from(&remark.notes);
-            } else {
-                *notes = format!("{notes}\n{}", remark.notes);
+        let position = match self.events.binary_search_by_key(&id, |event| event.id) {
+            Ok(position) => position,
+            Err(_) if says.is_empty() => return,
+            Err(position) => {
+                let mut added = KeyEvent::automatic(id, "");
+                added.step.event.clone_from(&first.event);
+                self.events.insert(position, added);
+                position
             }
+        };
+        let step = &mut self.events[position].step;
+        if remarks.clone().any(|remark| !remark.notes.is_empty()) {
+            step.notes.clear();
+        }
+        if !says.is_empty() {
+            step.says = says;
+            step.figure = true;
+        } else if remarks.clone().any(|remark| remark.is_hidden) {
+            self.events.remove(position);
+        }
+    }
+
+    /// Appends notes to those of the step that covers an event. The first step covers the start-up too.
+    fn add_notes(&mut self, id: RecordId, notes: &str) {
+        let covering = self.count_before(id + 1).saturating_sub(1);
+        if !notes.is_empty()
+            && let Some(KeyEvent { step, .. }) = self.events.get_mut(covering)
+        {
+            if !step.notes.is_empty() {
+                step.notes.push('\n');
+            }
+            step.notes.push_str(notes);
         }
     }
 

@@ -12,6 +12,7 @@ use lightcone_scenario::{Remark, Scenario, Step};
 use lightcone_script::edit::with_sentence;
 use lightcone_split::split_point;
 use lightcone_trace::RecordId;
+use std::ops::Range;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum StepEdit {
@@ -70,14 +71,14 @@ impl StoryStep {
     }
 }
 
-/// The user's sentences and notes whose events the run lacks.
+/// The user's sentences and notes that no step shows, mostly because the run lacks their events.
 pub fn lost_texts(s: &Session) -> Vec<Remark> {
     let story = &s.view.story;
     let scenario = s.run().scenario();
     let remarks = scenario.remarks().into_iter().zip(story.remark_events());
     let mut lost = Vec::from_iter(
         remarks
-            .filter(|(_, id)| id.is_none())
+            .filter(|(_, id)| id.is_none() || story.steps().is_empty())
             .map(|(remark, _)| remark),
     );
     lost.retain(Remark::has_text);
@@ -187,6 +188,11 @@ impl Texts<'_> {
         remark
     }
 
+    fn remarks_among(&mut self, events: Range<RecordId>) -> impl Iterator<Item = &mut Remark> {
+        let remarks = self.remarks.iter_mut();
+        remarks.filter_map(move |(remark, event)| events.contains(&(*event)?).then_some(remark))
+    }
+
     fn own_step(&self, step: &StoryStep) -> Option<usize> {
         self.own_steps.iter().position(|own| step.is(own))
     }
@@ -202,20 +208,23 @@ impl Texts<'_> {
                 self.remark_at(step.event.id).notes = own.notes;
             }
             (None, Some(index)) => self.own_steps[index].says = text.into(),
-            _ => self.remark_at(step.event.id).says = text.into(),
+            _ => {
+                let id = step.event.id;
+                self.remarks_among(id..id + 1)
+                    .for_each(|remark| remark.says.clear());
+                self.remark_at(id).says = text.into();
+            }
         }
     }
 
     fn set_notes(&mut self, step: &StoryStep, notes: &str) {
         // The step also shows the notes of the other events that it covers.
-        let mut steps = self.session.view.story.steps().iter();
-        let next = steps.find(|other| other.event.id > step.event.id);
-        let covered = step.event.id..next.map_or(RecordId::MAX, |next| next.event.id);
-        for (remark, event) in &mut self.remarks {
-            if event.is_some_and(|id| covered.contains(&id)) {
-                remark.notes.clear();
-            }
-        }
+        let steps = self.session.view.story.steps();
+        let next = steps.iter().find(|other| other.event.id > step.event.id);
+        let is_first = steps.first() == Some(step);
+        let start = if is_first { 0 } else { step.event.id };
+        self.remarks_among(start..next.map_or(RecordId::MAX, |next| next.event.id))
+            .for_each(|remark| remark.notes.clear());
         let notes = notes.chars().take(Step::NOTES_CHARS_MAX).collect();
         match self.own_step(step) {
             Some(index) => self.own_steps[index].notes = notes,
