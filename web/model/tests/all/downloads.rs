@@ -8,6 +8,7 @@ use lightcone_model::features::documents::ExerciseCommand;
 use lightcone_model::features::guide::GuideCommand;
 use lightcone_model::page::command::Command;
 use lightcone_model::page::parts::Part;
+use lightcone_model::session::{StepEdit, VisibilityEdit};
 use serde_json::json;
 
 fn open_slowly(link: &str) -> Tab {
@@ -40,6 +41,25 @@ fn every_lab_plays_takes_an_action_and_is_shared_with_only_its_own_part_and_the_
             downloaded.sort_by_key(|part| *part == Part::ROWS);
             assert_eq!(downloaded, expected);
         }
+    }
+}
+
+#[test]
+fn a_link_waits_for_the_part_that_finds_the_events_of_its_remarks_and_hidden_messages() {
+    let changes = [
+        Command::EditSteps(StepEdit::SetText(0, "Watch P1.".into())),
+        Command::EditVisibility(VisibilityEdit::HideMessage(0)),
+    ];
+    for change in changes {
+        let mut tab = Tab::at_end("vector-clocks", "intro");
+        tab.run(change);
+        assert_eq!(tab.session().run().scenario().last_script(), None);
+        let linked = Tab::open(&tab.share());
+        let downloaded = linked.browser.network.downloaded.borrow();
+        assert_eq!(
+            downloaded[..2],
+            [Part::Named("vector-clocks"), Part::SCRIPT]
+        );
     }
 }
 
