@@ -89,10 +89,7 @@ export async function recordCanvasText(page: Page): Promise<void> {
 /** Runs in the page. */
 function canvasLines(): Line[] {
   const shown = [...document.querySelectorAll<HTMLCanvasElement>('canvas[id]')].filter((canvas) => canvas.checkVisibility());
-  return shown.flatMap((canvas) => {
-    if (canvas.id === 'diagram' && !canvas.paintedLines?.length) throw new Error("The diagram's text was not recorded.");
-    return canvas.paintedLines ?? [];
-  });
+  return shown.flatMap((canvas) => canvas.paintedLines ?? []);
 }
 
 /** Runs in the page. */
@@ -222,6 +219,8 @@ export async function clippingFaults(screen: Page | Frame): Promise<string[]> {
       faults.add(`${line.part}: ${quote(line)} is ${seen}`);
     }
   }
+  const hasDiagramText = lines.some((line) => line.part === 'canvas #diagram');
+  if (!hasDiagramText && (await screen.locator('canvas#diagram').isVisible())) faults.add('The diagram has no text');
   if (await screen.evaluate(() => document.documentElement.scrollWidth > innerWidth)) faults.add('The page is too wide');
   return [...faults];
 }

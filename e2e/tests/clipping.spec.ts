@@ -20,16 +20,11 @@ const STEPS_MAX = 30;
 test.beforeEach(({ page }) => recordCanvasText(page));
 
 async function expectNoFaults(page: Page, where: string, screen: Page | Frame = page): Promise<void> {
-  let faults: string[] = [];
-  // A resize reaches the drawings and tables over several frames.
-  for (let attempt = 0; attempt < 3; attempt++) {
-    await frames(page);
-    await frames(page);
-    faults = await clippingFaults(screen);
-    if (faults.length === 0) break;
-  }
-  if (faults.length > 0) await page.screenshot({ path: test.info().outputPath(`${where}.png`) });
-  expect.soft(faults, where).toEqual([]);
+  // A resize reaches the drawings and tables over several frames. The old screen must not pass for the new one.
+  await frames(page);
+  await frames(page);
+  // Another arrangement gets a new canvas, which stays blank until its code has been downloaded.
+  await expect.poll(() => clippingFaults(screen), where).toEqual([]);
 }
 
 async function checkSizes(page: Page, moment: string): Promise<void> {
