@@ -49,6 +49,21 @@ impl RunRow<'_> {
         .padded(-FOLD_MARGIN_PX, 0.0)
     }
 
+    fn has_marks_in(&self, column: Rect) -> bool {
+        let marks = self.drawing.marks.iter();
+        let mut xs = marks.map(|mark| self.projection.x_of(mark.id));
+        xs.any(|x| (column.x..=column.right()).contains(&x))
+    }
+
+    /// The name of a fold is in the middle of its column, or at the top if arrows end in there.
+    fn area_of_name(&self, column: Rect, line_count: usize) -> Rect {
+        let h = LINE_PX * line_count as f32;
+        match self.has_marks_in(column) {
+            true => Rect { h, ..column },
+            false => Rect::around(centre(column), column.w, h),
+        }
+    }
+
     /// Labels keep off a fold's column. If it has marks, whose arrows need labels, then only off its name.
     pub(super) fn add_folds(&self, sketch: &mut Sketch) {
         for (records, heading) in self.drawing.folds() {
@@ -58,10 +73,8 @@ impl RunRow<'_> {
                 continue;
             }
             let part = |part: Part, area: Rect| (part, Footprint::of_rect(area).moved(-x, 0.0));
-            let has_marks = self.spots.iter().any(|spot| column.contains(spot.at));
-            let parts = if has_marks && !self.is_draft {
-                let name_px = LINE_PX * FOLD_FONT.wrap(&heading, column.w).len() as f32;
-                let name = Rect::around(centre(column), column.w, name_px);
+            let parts = if self.has_marks_in(column) && !self.is_draft {
+                let name = self.area_of_name(column, FOLD_FONT.wrap(&heading, column.w).len());
                 vec![part(Part::Line, column), part(Part::Body, name)]
             } else {
                 vec![part(Part::Body, column)]
@@ -91,7 +104,7 @@ impl RunRow<'_> {
                 continue;
             }
             let lines = FOLD_FONT.wrap(&heading, column.w);
-            let top = column.y + (column.h - LINE_PX * lines.len() as f32) / 2.0;
+            let top = self.area_of_name(column, lines.len()).y;
             for (number, line) in lines.into_iter().enumerate() {
                 let Size { w, h } = self.painter.text_size(&line, FOLD_FONT);
                 let middle = (

@@ -12,6 +12,8 @@ use lightcone_base::sort::sort_by_key;
 pub(super) const CROSSED: f32 = 3_000.0;
 pub(super) const COLLISION: f32 = 5_000.0;
 pub(super) const MISSING: f32 = 8_000.0;
+/// A chip that hides the head of an arrow, and not only a piece of its line.
+const ON_HEAD: f32 = 1_000.0;
 /// A label or a mark on the forecast of an arrow, which may yet take another way.
 pub(super) const IN_THE_WAY: f32 = 400.0;
 /// From this price on, a reader has to look for a label's owner.
@@ -635,10 +637,11 @@ impl<'a> Board<'a> {
         let [
             mut is_crossed,
             mut is_crowded,
+            mut is_on_head,
             mut is_on_line,
             mut is_in_the_way,
             mut is_stacked,
-        ] = [false; 5];
+        ] = [false; 6];
         let mut blocker = None;
 
         let surroundings = area.padded(TEXT_GAP, CROWDING_PX);
@@ -663,6 +666,7 @@ impl<'a> Board<'a> {
                 }
                 Ink::Arrow(arrow) => {
                     is_crossed |= shape.overlaps(&off_arrows);
+                    is_on_head |= shape.is_disc && shape.overlaps(&area);
                     is_crowded |= own.subject == Subject::Message
                         && self.chart.arrows[arrow].label != Some(search.label)
                         && shape.overlaps(&near_arrows);
@@ -694,6 +698,7 @@ impl<'a> Board<'a> {
 
         let crossed = if own.is_chip() { COLLISION } else { CROSSED };
         place.price += crossed * f32::from(is_crossed)
+            + ON_HEAD * f32::from(is_on_head)
             + IN_THE_WAY * f32::from(is_in_the_way)
             + CROWDED * f32::from(is_crowded)
             + STACKED * f32::from(is_stacked)
