@@ -111,11 +111,34 @@ pub(crate) struct Transmission {
     /// Where the line begins: at the origin, or at a retransmission, so that it does not seem to
     /// cross a partition.
     pub(crate) start: RecordId,
-    /// The start of a partition before which the message has reached a paused process, if it is
-    /// received only later. The line ends there, so that it does not seem to cross the partition.
-    pub(crate) arrival: Option<RecordId>,
+    /// Where the line ends if the message is received only later. A dotted line leads on from there.
+    pub(crate) arrival: Option<EarlyArrival>,
     pub(crate) lanes: [usize; 2],
     pub(crate) hint: Rc<MessageHint>,
+}
+
+/// The record by which a message has reached its receiver, and why it is not received yet.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum EarlyArrival {
+    /// A step says that the link layer buffers it here.
+    Buffered(RecordId),
+    /// The receiver is paused, and a partition begins here. The line must not seem to cross that.
+    BeforePartition(RecordId),
+}
+
+impl EarlyArrival {
+    pub(crate) fn record(self) -> RecordId {
+        let (EarlyArrival::Buffered(id) | EarlyArrival::BeforePartition(id)) = self;
+        id
+    }
+
+    /// The label of the dotted line.
+    pub(crate) fn label(self) -> &'static str {
+        match self {
+            EarlyArrival::Buffered(_) => "buffered",
+            EarlyArrival::BeforePartition(_) => "waits",
+        }
+    }
 }
 
 /// A message without an end: it is still in transit, or waits at a paused process.

@@ -5,7 +5,7 @@ use crate::layout::painter::{ArrowEnd, ArrowLine, FORBIDDEN, LabelPlacer, WAITIN
 use crate::scene::geometry::{centre, lerp, point_on_path};
 use crate::scene::theme::ColourRole;
 use crate::scene::{ArrowHitbox, Point, Rect, Shape, ShapeOwner};
-use crate::select::drawing::{Flight, Transmission};
+use crate::select::drawing::{EarlyArrival, Flight, Transmission};
 use crate::select::times::Axis;
 use lightcone_base::sort::sort_by_key;
 use lightcone_trace::hints::{Hue, MessageHint, Stroke};
@@ -163,11 +163,11 @@ impl RunRow<'_> {
         let arrow = drawn.arrow;
         let [sender, receiver] = drawn.lanes;
         let (from, _) = self.end_point(drawn.start, sender, receiver);
+        let arrival = drawn.arrival.map_or(arrow.end, EarlyArrival::record);
         let (to, end) = match self.drawing.loss_of(drawn) {
             Some(reason) => (self.loss_point(drawn, reason, from), ArrowEnd::Lost),
             None => {
-                let end = drawn.arrival.unwrap_or(arrow.end);
-                let (to, distance) = self.end_point(end, receiver, sender);
+                let (to, distance) = self.end_point(arrival, receiver, sender);
                 (to, ArrowEnd::Head(distance))
             }
         };
@@ -184,10 +184,7 @@ impl RunRow<'_> {
 
         let mut line = self.styled_line(hitbox, &drawn.hint, end);
         line.start = self.drawing.marked_record(drawn.start);
-        line.arrival = Some(
-            self.drawing
-                .marked_record(drawn.arrival.unwrap_or(arrow.end)),
-        );
+        line.arrival = Some(self.drawing.marked_record(arrival));
         line.label = self.drawing.label_of(drawn);
         if line.label.is_empty() && self.drawing.ends_in_foreign_box(drawn) {
             line.label = self.drawing.label_without_box(drawn);
@@ -214,7 +211,7 @@ impl RunRow<'_> {
 
     /// The wait of a message that has arrived early, along its receiver's lane.
     fn waiting_line(&self, drawn: &Transmission) -> Option<ArrowLine> {
-        drawn.arrival?;
+        let label = drawn.arrival?.label();
         let mut line = self.finished_line(drawn);
         let (to, gap) = self.end_point(drawn.arrow.end, drawn.lanes[1], drawn.lanes[0]);
         line.hitbox.from = line.hitbox.to;
@@ -222,7 +219,7 @@ impl RunRow<'_> {
         line.end = ArrowEnd::Head(gap);
         line.start = line.arrival?;
         line.arrival = Some(self.drawing.marked_record(drawn.arrow.end));
-        Some(line.into_wait(self.drawing.words.label("waits")))
+        Some(line.into_wait(self.drawing.words.label(label)))
     }
 
     fn styled_line(&self, hitbox: ArrowHitbox, hint: &MessageHint, end: ArrowEnd) -> ArrowLine {

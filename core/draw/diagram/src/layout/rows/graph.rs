@@ -9,11 +9,11 @@ use crate::layout::placement::footprint::Footprint;
 use crate::layout::view::DiagramView;
 use crate::scene::theme::ColourRole;
 use crate::scene::{ArrowHitbox, Point, Rect};
-use crate::select::drawing::{Drawing, Mark, Side, State, Transmission};
+use crate::select::drawing::{Drawing, EarlyArrival, Mark, Side, State, Transmission};
 use crate::select::pointer::CutLine;
 use crate::select::wording::Wording;
 use lightcone_trace::hints::{BandHint, BandShape};
-use lightcone_trace::{DropReason, MessageId, NodeId, RecordId, RecordKind};
+use lightcone_trace::{DropReason, MessageId, RecordId, RecordKind};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::Arc;
@@ -159,7 +159,6 @@ impl Graph {
         view: &DiagramView,
     ) -> Graph {
         let mut builder = GraphBuilder {
-            bufferings: drawing.told_bufferings(),
             is_printed: view.millimetres.is_some(),
             crosses: BTreeMap::new(),
             drawing,
@@ -238,7 +237,6 @@ struct GraphBuilder<'a> {
     is_printed: bool,
     /// The crosses so far, by the tail of their arrow and the bits of their position.
     crosses: BTreeMap<(usize, u32), usize>,
-    bufferings: BTreeMap<(RecordId, NodeId), RecordId>,
     graph: Graph,
     by_key: BTreeMap<NodeKey, usize>,
 }
@@ -469,19 +467,18 @@ impl GraphBuilder<'_> {
         }
 
         line.alpha = line.alpha.min(self.drawing.alpha_of(arrow.end));
-        let node = self.drawing.node_of(arrow.end);
-        let buffering = self.bufferings.get(&(arrow.origin, node)).copied();
-        let early_arrival = match (buffering, drawn.arrival) {
-            (Some(id), _) if (drawn.start..arrow.end).contains(&id) => {
-                Some((id, Slot::Lane(receiver), "buffered"))
-            }
-            (_, Some(id)) if id >= records.start => Some((id, Slot::Early(receiver), "waits")),
-            _ => None,
-        };
         // The arrow ends where the message arrives, and a dotted line leads on to its receive.
-        if let Some((id, slot, label)) = early_arrival {
+        if let Some(arrival) = drawn.arrival
+            && arrival.record() >= records.start
+        {
+            let (id, slot) = match arrival {
+                EarlyArrival::Buffered(id) => (id, Slot::Lane(receiver)),
+                EarlyArrival::BeforePartition(id) => (id, Slot::Early(receiver)),
+            };
             let head = self.add_dot((id, slot), receiver);
-            let wait = line.clone().into_wait(self.drawing.words.label(label));
+            let wait = line
+                .clone()
+                .into_wait(self.drawing.words.label(arrival.label()));
             line.hitbox.end = Some(id);
             line.end = ArrowEnd::Head(DOT_RADIUS + 0.8);
             self.add_link(Link { tail, head, line });

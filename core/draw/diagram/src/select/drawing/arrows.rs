@@ -1,6 +1,6 @@
 //! Finds the arrows of a drawing: which messages and frames have ended, and on which lanes.
 
-use super::{Drawing, Transmission};
+use super::{Drawing, EarlyArrival, Transmission};
 use crate::index::causes::trigger_of;
 use crate::index::message_kinds::LINK_LAYER;
 use crate::index::{Arrow, arrow_ending_at};
@@ -46,6 +46,7 @@ impl Drawing<'_> {
     pub(super) fn select_arrows(&mut self) {
         let index = self.index;
         let frame_hint = Rc::new(MessageHint::new(Hue::Grey).saying(&[]).faint());
+        let bufferings = self.told_bufferings();
         for arrow in self.arrows_in_range() {
             if index.excludes(arrow.origin) || index.excludes(arrow.end) {
                 continue;
@@ -74,10 +75,19 @@ impl Drawing<'_> {
                 Rc::clone(hint)
             };
             let start = self.start_of(arrow);
+            let end = self.trace.record(arrow.end);
+            let arrival = match bufferings.get(&(arrow.origin, end.node)) {
+                Some(&id) if end.kind != RecordKind::Drop && (start..arrow.end).contains(&id) => {
+                    Some(EarlyArrival::Buffered(id))
+                }
+                _ => self
+                    .partition_passed_by(arrow, start)
+                    .map(EarlyArrival::BeforePartition),
+            };
             self.arrows.push(Transmission {
                 arrow,
                 start,
-                arrival: self.partition_passed_by(arrow, start),
+                arrival,
                 lanes,
                 hint,
             });

@@ -113,7 +113,7 @@ impl Drawing<'_> {
         Some(sides.swap_remove(position))
     }
 
-    /// See [`Transmission::arrival`](super::Transmission::arrival).
+    /// See [`EarlyArrival::BeforePartition`](super::EarlyArrival::BeforePartition).
     pub(super) fn partition_passed_by(&self, arrow: Arrow, start: RecordId) -> Option<RecordId> {
         let end = self.trace.record(arrow.end);
         if end.kind != RecordKind::Receive {

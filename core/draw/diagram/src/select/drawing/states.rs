@@ -51,6 +51,9 @@ impl Drawing<'_> {
                 Some(_) => previous.mark == state.mark,
                 None => previous.record == state.record,
             });
+            if self.is_in_start_up(&state) {
+                states.clear();
+            }
             let is_box = state
                 .look()
                 .is_some_and(|(_, shape)| shape == BandShape::Solid);
@@ -69,6 +72,16 @@ impl Drawing<'_> {
             states.push(state);
         }
         states
+    }
+
+    /// Whether a state begins before all that the rows tell. They show only the last such state of a
+    /// lane, and so does the same drawing along an axis.
+    fn is_in_start_up(&self, state: &State) -> bool {
+        let first_step = self.selection.excerpt.events.first();
+        self.selection.wants_rows
+            && first_step.is_some_and(|step| state.record < step.id)
+            && self.marks.first().is_none_or(|mark| state.record < mark.id)
+            && self.start_of_fold(state.record).is_none()
     }
 
     fn state_from(&self, start: &BandStart, lane: usize) -> State {

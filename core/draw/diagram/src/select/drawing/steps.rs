@@ -102,12 +102,17 @@ impl Drawing<'_> {
     }
 
     /// The records at which a step says that a link layer buffers a message, by its send and receiver.
-    pub(crate) fn told_bufferings(&self) -> BTreeMap<(RecordId, NodeId), RecordId> {
+    pub(super) fn told_bufferings(&self) -> BTreeMap<(RecordId, NodeId), RecordId> {
         let story = self.selection.story();
         let mut found = BTreeMap::new();
-        for clause in story.steps.iter().flat_map(|step| &step.clauses) {
+        if self.plan.is_none() {
+            return found;
+        }
+        // The story may go on beyond what has been played.
+        let clauses = story.steps.iter().flat_map(|step| &step.clauses);
+        for clause in clauses.filter(|clause| clause.record < self.records.end) {
             let record = self.trace.record(clause.record);
-            if record.kind == RecordKind::Link && self.plan.is_some() {
+            if record.kind == RecordKind::Link {
                 found.insert((record.cause, record.node), clause.record);
             }
         }
