@@ -47,12 +47,16 @@ pub(crate) fn lane_action_buttons(
         .collect()
 }
 
-/// For a lane that has room for only one. The others are in its menu.
-pub(super) fn first_lane_button(s: &Session, node: NodeId, on_command: &Callback<Command>) -> Html {
-    let actions = lane_actions(s, node).into_iter().take(1);
-    actions
-        .map(|action| action_button(0, action, on_command))
-        .collect()
+/// For a lane that has room for only one: the first whose label `fits`. The others are in its menu.
+pub(super) fn first_lane_button(
+    s: &Session,
+    node: NodeId,
+    fits: &dyn Fn(&str) -> bool,
+    on_command: &Callback<Command>,
+) -> Option<Html> {
+    let mut actions = lane_actions(s, node).into_iter();
+    let action = actions.find(|action| fits(&action.label))?;
+    Some(action_button(0, action, on_command))
 }
 
 /// The button in a `place` keeps the focus when its action changes, as from Crash to Restart.

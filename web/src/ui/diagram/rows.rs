@@ -21,10 +21,15 @@ const STRIDE_PX: i32 = 300;
 /// The widest heading of a lane, and the narrowest that has a button.
 const HEADING_WIDTH_MAX_PX: f32 = 130.0;
 const BUTTON_WIDTH_MIN_PX: f32 = 53.0;
-/// These two must match static/styles/rows.css. The second is a step's number with the room around it.
+/// The following must match static/styles/rows.css. The first two are the widest label of a lane's
+/// button, and the button's border and margins.
+const LABEL_WIDTH_MAX_PX: f32 = 66.0;
+const BUTTON_FRAME_PX: f32 = 4.0;
+const BUTTON_FONT_PX: f32 = 12.0;
 const TRACK_LINE_PX: usize = 15;
 const TRACK_LINES_MAX: usize = 3;
 const NAME_FONT_PX: f32 = 12.5;
+/// A step's number with the room around it.
 const NUMBER_COLUMN_PX: f32 = 24.0;
 /// Lines that are further apart stand beside different events.
 const LEADING_MAX_PX: f32 = 16.0;
@@ -135,6 +140,8 @@ fn lane_headings(s: &Session, rows: &Rows, props: &Props) -> Html {
         let width = room.min(2.0 * lane.x);
         let left = lane.x - width / 2.0;
         let line_count = track_line_count(lane);
+        let label_room = LABEL_WIDTH_MAX_PX.min(width - BUTTON_FRAME_PX);
+        let fits = |label: &str| text_width(label, BUTTON_FONT_PX, true) <= label_room;
         let track = |(position, (x, label)): (usize, &(f32, String))| {
             let top = TRACK_LINE_PX * (position % line_count);
             html! {
@@ -149,7 +156,7 @@ fn lane_headings(s: &Session, rows: &Rows, props: &Props) -> Html {
             >
                 { name_button(lane, &props.on_command) }
                 if has_buttons && !is_staggered && !lane.is_group {
-                    { first_lane_button(s, lane.node, &props.on_command) }
+                    { first_lane_button(s, lane.node, &fits, &props.on_command) }
                 }
                 if !lane.tracks.is_empty() {
                     <p style={format!("height:{}px", TRACK_LINE_PX * line_count)}>
