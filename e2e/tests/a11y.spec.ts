@@ -51,7 +51,7 @@ test('menus and the help pass axe and manage the focus', { tag: '@full-phone' },
   await expect(button(page, 'Menu')).toBeFocused();
 
   const { x, y } = await place(page, (await records(page, 'boot'))[1]!.id);
-  await page.mouse.click(x + 60, y, { button: 'right' });
+  await page.mouse.click(x + 20, y, { button: 'right' });
   await expect(page.locator('.context')).toBeVisible();
   await clean(page, 'the menu of a lane');
   const items = page.locator('.context [role="menuitem"]:not(:disabled)');

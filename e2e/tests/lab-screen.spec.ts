@@ -8,7 +8,7 @@ import { LAPTOP } from '../on-screen.ts';
 import { VIEW_MENU, button, chooseLab, expandSection, openMenu, openTool, region, showSection, showView } from '../screen.ts';
 
 const LABS = ['vector-clocks', 'total-order', 'causal-multicast', 'causal-kv', 'raft-lock', 'mesi', 'zk-lock', 'queue'];
-const CONTROLS_MAX = 40;
+const CONTROLS_MAX = 39;
 
 /** Opens a lab's introduction at its end. The lab of Python programs has no link of its own. */
 async function openIntroduction(page: Page, lab: string): Promise<void> {
@@ -38,11 +38,12 @@ for (const lab of [...LABS, 'program']) {
   test(`${lab} shows few controls, with faults and basic scenarios within reach on a laptop`, { tag: lab === 'raft-lock' ? [] : '@full' }, async ({ page }) => {
     await openIntroduction(page, lab);
     // The numbers on the time slider repeat the list of steps, and are not matched. The lanes' buttons and the cards repeat the menus.
+    // A slider and the field for its value count as one.
     const controls = await page
       .locator('button, a[href], select, input, textarea, summary, [role="button"]')
       .evaluateAll((all) =>
         all
-          .filter((e) => e.checkVisibility({ visibilityProperty: true }) && !e.closest('.sr, .lane-buttons, #system .node'))
+          .filter((e) => e.checkVisibility({ visibilityProperty: true }) && !e.closest('.sr, .lane-buttons, #system .node, .slider > input:not([type=range])'))
           .map((e) => e.getAttribute('aria-label') ?? e.textContent),
       );
     expect.soft(controls.length, controls.join(' | ')).toBeLessThanOrEqual(CONTROLS_MAX);
