@@ -49,6 +49,9 @@ fn copy_patched(from: &Path, to: &Path) -> io::Result<()> {
     }
     let bytes = if from.ends_with(FILE) {
         patch(&fs::read_to_string(from)?)?.into()
+    } else if from.ends_with("src/lib.rs") {
+        // Cargo hides the warnings of a published package, but not those of a copy.
+        format!("#![allow(warnings)] {}", fs::read_to_string(from)?).into()
     } else {
         fs::read(from)?
     };
