@@ -2,7 +2,6 @@
 
 use super::parse;
 use crate::LAB;
-use crate::spec::SPEC;
 use lightcone_base::random::Rng;
 use lightcone_engine::explore::{BATCH_SIZE, Search, random_scenario, run_and_settle};
 use lightcone_scenario::Scenario;
@@ -78,13 +77,17 @@ fn random_changes_with_faults_violate_no_rule() {
 #[ignore = "slow"]
 fn the_search_finds_each_membership_switch_within_200_runs() {
     let mut missed = Vec::new();
-    for switch in SPEC
-        .switches
-        .iter()
-        .skip_while(|switch| switch.name != "no-joint-consensus")
-    {
+    for switch in [
+        "no-joint-consensus",
+        "overlapping-changes",
+        "change-before-commit",
+        "no-catch-up",
+        "removed-leader-counts",
+        "retire-before-commit",
+        "learners-never-vote",
+    ] {
         let mut base = Scenario::empty(&LAB);
-        base.setup.toggle_switch(switch.name);
+        base.setup.toggle_switch(switch);
         let mut search = Search::new(base);
         let mut batch = Vec::new();
         let found = (0..200).find_map(|number| {
@@ -99,9 +102,9 @@ fn the_search_finds_each_membership_switch_within_200_runs() {
             }
             found
         });
-        println!("{}: {found:?}", switch.name);
+        println!("{switch}: {found:?}");
         if found.is_none() {
-            missed.push(switch.name);
+            missed.push(switch);
         }
     }
     assert_eq!(missed, [""; 0]);
