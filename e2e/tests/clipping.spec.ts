@@ -23,7 +23,7 @@ async function expectNoFaults(page: Page, where: string, screen: Page | Frame = 
   // A resize reaches the drawings and tables over several frames. The old screen must not pass for the new one.
   await frames(page);
   await frames(page);
-  // Another arrangement gets a new canvas, which stays blank until its code has been downloaded.
+  // The diagram can still be blank then, so wait until it is painted.
   await expect.poll(() => clippingFaults(screen), where).toEqual([]);
 }
 

@@ -15,7 +15,7 @@ use std::path::{Path, PathBuf};
 const OPTIMISED_BYTES_MIN: usize = 20_000;
 
 /// Vector instructions copy a struct in fewer bytes. Counting an instruction as 8 instead of 5 makes
-/// LLVM inline less. Still less, with `-inline-threshold=20`, slows the page down by a fifth.
+/// LLVM inline less. Going further, with `-inline-threshold=20`, slows the page down by a fifth.
 const SIZE_FLAGS: [&str; 2] = [
     "-Ctarget-feature=+simd128",
     "-Cllvm-args=-inline-instr-cost=8",

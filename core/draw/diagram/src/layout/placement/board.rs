@@ -392,7 +392,8 @@ impl<'a> Board<'a> {
     /// The number of foreign marks that a path comes too close to, with or without the chips.
     pub(super) fn count_touched(&self, arrow: usize, path: &[Point], has_chips: bool) -> usize {
         let own = self.chart.arrows[arrow];
-        let (mut events, mut chips) = (Vec::new(), Vec::new());
+        let mut events = Vec::new();
+        let mut chips = Vec::new();
         for &[from, to] in path.array_windows() {
             let corridor = Footprint::of_segment(from, to, 2.0 * CLEARANCE);
             self.inks.visit_overlapping(&corridor, |_, ink| match ink {
