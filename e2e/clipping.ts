@@ -197,6 +197,14 @@ function overlap(a: Line, b: Line): boolean {
   });
 }
 
+/** Waits until the diagram, if it is shown, has been painted with text. A new canvas is blank at first. */
+export async function diagramPainted(screen: Page | Frame): Promise<void> {
+  await screen.waitForFunction(() => {
+    const canvas = document.querySelector<HTMLCanvasElement>('canvas#diagram');
+    return !canvas?.checkVisibility() || Boolean(canvas.paintedLines?.length);
+  });
+}
+
 /** The texts that a canvas shows in full. */
 export async function canvasTexts(page: Page, id: string): Promise<string[]> {
   const lines = await page.evaluate(canvasLines);
@@ -219,8 +227,6 @@ export async function clippingFaults(screen: Page | Frame): Promise<string[]> {
       faults.add(`${line.part}: ${quote(line)} is ${seen}`);
     }
   }
-  const hasDiagramText = lines.some((line) => line.part === 'canvas #diagram');
-  if (!hasDiagramText && (await screen.locator('canvas#diagram').isVisible())) faults.add('The diagram has no text');
   if (await screen.evaluate(() => document.documentElement.scrollWidth > innerWidth)) faults.add('The page is too wide');
   return [...faults];
 }

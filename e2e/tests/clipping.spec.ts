@@ -2,7 +2,7 @@
 import type { Frame, Page } from '@playwright/test';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { canvasTexts, clippingFaults, recordCanvasText } from '../clipping.ts';
+import { canvasTexts, clippingFaults, diagramPainted, recordCanvasText } from '../clipping.ts';
 import { expect, test } from '../fixtures.ts';
 import { frames, position, scriptText, start, toEnd } from '../helpers.ts';
 import { button, choose } from '../screen.ts';
@@ -20,11 +20,17 @@ const STEPS_MAX = 30;
 test.beforeEach(({ page }) => recordCanvasText(page));
 
 async function expectNoFaults(page: Page, where: string, screen: Page | Frame = page): Promise<void> {
-  // A resize reaches the drawings and tables over several frames. The old screen must not pass for the new one.
-  await frames(page);
-  await frames(page);
-  // The diagram can still be blank then, so wait until it is painted.
-  await expect.poll(() => clippingFaults(screen), where).toEqual([]);
+  let faults: string[] = [];
+  // A resize reaches the drawings and tables over several frames.
+  for (let attempt = 0; attempt < 3; attempt++) {
+    await frames(page);
+    await frames(page);
+    await diagramPainted(screen);
+    faults = await clippingFaults(screen);
+    if (faults.length === 0) break;
+  }
+  if (faults.length > 0) await page.screenshot({ path: test.info().outputPath(`${where}.png`) });
+  expect.soft(faults, where).toEqual([]);
 }
 
 async function checkSizes(page: Page, moment: string): Promise<void> {
