@@ -4,6 +4,9 @@
 //! them to run. Cases are seeded, so a smaller share is always the same. A test that asserts
 //! something about its whole sample adds a minimum, as in `scaled_cases(500).max(20)`.
 
+use std::fmt::Debug;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+
 /// Enough to catch a gross mistake. Stored runs cover the rare failures that are known.
 /// `cargo xtask test` asks for more.
 const DEFAULT_PERCENT: u64 = 1;
@@ -42,4 +45,13 @@ pub fn evenly_spaced<T>(cases: impl IntoIterator<Item = T>, percent: u64) -> Vec
 /// Whether more than the full suite is requested. Exhaustive tests then raise their bounds.
 pub fn exceeds_full_suite() -> bool {
     cases_percent() > 100
+}
+
+/// Checks every case, even after one has failed, so that a slow test needs only one run to show all
+/// its failures. Each failure prints its own message.
+#[track_caller]
+pub fn check_each<T: Debug>(cases: impl IntoIterator<Item = T>, check: impl Fn(&T)) {
+    let fails = |case: &T| catch_unwind(AssertUnwindSafe(|| check(case))).is_err();
+    let failed = Vec::from_iter(cases.into_iter().filter(fails));
+    assert!(failed.is_empty(), "these cases have failed: {failed:?}");
 }

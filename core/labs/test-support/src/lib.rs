@@ -8,7 +8,7 @@ mod cases;
 mod failing_runs;
 pub mod stories;
 
-pub use cases::{evenly_spaced, exceeds_full_suite, sampled_cases, scaled_cases};
+pub use cases::{check_each, evenly_spaced, exceeds_full_suite, sampled_cases, scaled_cases};
 pub use failing_runs::{Bug, FailingRuns};
 
 use lightcone_base::json::InputError;

@@ -3,7 +3,7 @@
 use crate::browser::{Browser, Device};
 use crate::changing_runs::{new_run, written};
 use crate::helpers::pause_at_ms;
-use crate::random_changes::act;
+use crate::random_changes::{act, labs_with_seeds};
 use crate::tab::Tab;
 use lightcone_base::random::Rng;
 use lightcone_diagram::scene::geometry::{distance, lerp};
@@ -20,7 +20,7 @@ use lightcone_model::features::export::{
     records_text,
 };
 use lightcone_spec::ClockLabels;
-use lightcone_test_support::{sampled_cases, scaled_cases};
+use lightcone_test_support::{check_each, sampled_cases};
 use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind};
 use std::collections::BTreeSet;
 
@@ -67,15 +67,15 @@ impl Seen {
     }
 }
 
-/// The numbers that stand in discs.
-fn numbers(scene: &Scene) -> BTreeSet<usize> {
+/// The numbers that stand in discs, with their positions.
+fn numbers(scene: &Scene) -> impl Iterator<Item = (Point, usize)> {
     let number = |[disc, digits]: &[SceneItem; 2]| match (&disc.shape, &digits.shape) {
-        (Shape::Disc { .. }, Shape::Text { text, .. }) if digits.ink == ColourRole::Paper => {
-            text.parse().ok()
+        (Shape::Disc { .. }, Shape::Text { at, text, .. }) if digits.ink == ColourRole::Paper => {
+            Some((*at, text.parse().ok()?))
         }
         _ => None,
     };
-    scene.items.array_windows().filter_map(number).collect()
+    scene.items.array_windows().filter_map(number)
 }
 
 fn texts(scene: &Scene) -> impl Iterator<Item = (&SceneItem, Point, &str)> {
@@ -133,7 +133,10 @@ fn state_words(tab: &Tab, scene: &Scene) -> BTreeSet<String> {
         .filter_map(|id| index.band_hint(trace.record(id).node, id + 1))
         .flat_map(|band| &band.wordings);
     let states = BTreeSet::from_iter(states);
-    let written = labels(scene).into_iter().map(|(_, text)| text);
+    // A counter's shortest wording is a number, but a step's number in its disc is no state.
+    let discs = Vec::from_iter(numbers(scene).map(|(at, _)| at));
+    let labels = labels(scene).into_iter();
+    let written = labels.filter_map(|(at, text)| (!discs.contains(&at)).then_some(text));
     written.filter(|text| states.contains(text)).collect()
 }
 
@@ -260,6 +263,7 @@ fn assert_same(tab: &Tab, on_screen: &Scene, figure: &RunFigure, context: &str) 
         );
     }
     let all = BTreeSet::from_iter(1..=steps.len());
+    let numbers = |scene| BTreeSet::from_iter(numbers(scene).map(|(_, number)| number));
     assert!(numbers(on_screen).is_subset(&all), "{context}");
     if !figure.has_dropped_sentences() {
         assert_eq!(numbers(&figure.scene), all, "{context}");
@@ -269,10 +273,10 @@ fn assert_same(tab: &Tab, on_screen: &Scene, figure: &RunFigure, context: &str) 
 #[track_caller]
 pub(crate) fn assert_one_drawing(tab: &Tab, name: &str) {
     let on_screen = screen(tab);
-    for options in sizes() {
+    check_each(sizes(), |options| {
         let context = format!("{name} as {:?} {:?}", options.size, options.orientation);
-        assert_same(tab, &on_screen, &exported(tab, &options), &context);
-    }
+        assert_same(tab, &on_screen, &exported(tab, options), &context);
+    });
 
     let mermaid = ExportOptions {
         format: ExportFormat::Mermaid,
@@ -332,9 +336,9 @@ fn assert_example_has_one_drawing(lab: &str, id: &str) {
 fn examples_have_one_drawing() {
     let specs = LABS.iter().map(|lab| lab.spec());
     let all = specs.flat_map(|spec| spec.scenarios.iter().map(|example| (spec.id, example.id)));
-    for (lab, id) in sampled_cases(all) {
+    check_each(sampled_cases(all), |(lab, id)| {
         assert_example_has_one_drawing(lab, id);
-    }
+    });
 }
 
 #[test]
@@ -350,22 +354,20 @@ fn the_gallery_has_one_drawing() {
 
 #[test]
 fn clicked_runs_have_one_drawing_and_so_have_their_scripts() {
-    for lab in LABS {
-        for seed in 0..scaled_cases(10) {
-            let mut rng = Rng::new(seed);
-            let mut tab = new_run(lab.spec().id, None);
-            for _ in 0..2 + seed % 4 {
-                act(&mut tab, &mut rng);
-                tab.go_to_end();
-            }
-            let script = tab.session().script_text();
-            assert_one_drawing(&tab, &script);
-
-            let reopened = written(&script);
-            assert_one_drawing(&reopened, &script);
-            assert_same(&reopened, &screen(&reopened), &rendered(&reopened), &script);
+    check_each(labs_with_seeds(10), |&(lab, seed)| {
+        let mut rng = Rng::new(seed);
+        let mut tab = new_run(lab, None);
+        for _ in 0..2 + seed % 4 {
+            act(&mut tab, &mut rng);
+            tab.go_to_end();
         }
-    }
+        let script = tab.session().script_text();
+        assert_one_drawing(&tab, &script);
+
+        let reopened = written(&script);
+        assert_one_drawing(&reopened, &script);
+        assert_same(&reopened, &screen(&reopened), &rendered(&reopened), &script);
+    });
 }
 
 #[test]

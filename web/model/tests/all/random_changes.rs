@@ -10,6 +10,7 @@ use lightcone_model::page::command::Command;
 use lightcone_model::session::requests::options_by_node;
 use lightcone_model::session::{CommandEdit, StepEdit, lost_texts};
 use lightcone_script::{Placement, describe_message};
+use lightcone_test_support::{check_each, scaled_cases};
 use lightcone_trace::frame::Status;
 use lightcone_trace::{Action, MessageChange, NodeId, RecordId};
 
@@ -255,13 +256,15 @@ fn check(tab: &Tab, texts: &[String]) {
     }
 }
 
+/// Each lab with each of its seeds, of which the full suite has `count`.
+pub(crate) fn labs_with_seeds(count: u64) -> impl Iterator<Item = (&'static str, u64)> {
+    let ids = LABS.iter().map(|lab| lab.spec().id);
+    ids.flat_map(move |id| (0..scaled_cases(count)).map(move |seed| (id, seed)))
+}
+
 #[test]
 fn a_change_leaves_the_other_actions_and_the_users_texts() {
-    let seeds = lightcone_test_support::scaled_cases(100);
-    for (lab, seed) in LABS
-        .iter()
-        .flat_map(|lab| (0..seeds).map(move |seed| (lab.spec().id, seed)))
-    {
+    check_each(labs_with_seeds(100), |&(lab, seed)| {
         println!("{lab}, seed {seed}");
         let rng = &mut Rng::new(seed);
         let mut tab = new_run(lab, None);
@@ -275,5 +278,5 @@ fn a_change_leaves_the_other_actions_and_the_users_texts() {
             change(&mut tab, rng);
             check(&tab, &texts);
         }
-    }
+    });
 }
