@@ -109,6 +109,11 @@ impl EventPattern {
         })
     }
 
+    /// Whether its details are the words by which a message is known, and not only among its payloads.
+    pub fn names(&self, run: &Run, id: MessageId) -> bool {
+        self.is_among(&telling_words(run, id))
+    }
+
     fn is_among(&self, words: &[String]) -> bool {
         self.details.iter().all(|detail| words.contains(detail))
     }

@@ -114,7 +114,11 @@ impl<'a> Comparison<'a> {
     /// The new run's message for one of the old run's.
     pub(super) fn message(&self, id: MessageId) -> Option<MessageId> {
         let (send, pattern) = self.find(self.old.run.trace().message(id).send, Some(id))?;
-        pattern.messages(&self.new.run, send).next()
+        // A message that is known by the name of its queue is not one that carries something to it.
+        let run = &self.new.run;
+        pattern
+            .messages(run, send)
+            .find(|&id| pattern.names(run, id))
     }
 
     fn find(&self, id: RecordId, message: Option<MessageId>) -> Option<(RecordId, EventPattern)> {
