@@ -17,7 +17,7 @@ use lightcone_engine::Run;
 use lightcone_engine::story::{Story, StoryStep};
 use lightcone_protocol::episodes::{EpisodeId, Prominence};
 use lightcone_trace::hints::Hue;
-use lightcone_trace::{MessageId, NodeId, RecordId};
+use lightcone_trace::{MessageId, NodeId, RecordId, RecordKind, Trace};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use told::Told;
@@ -85,6 +85,8 @@ pub struct OverviewPlan {
     closed: BTreeMap<RecordId, RecordId>,
     /// The round trips and the retries that its steps tell.
     pub(crate) unfolded: Unfolded,
+    /// The records at which a step says that a link layer buffers a message, by its send and receiver.
+    pub(crate) bufferings: BTreeMap<(RecordId, NodeId), RecordId>,
 }
 
 impl PartialEq for OverviewPlan {
@@ -163,6 +165,7 @@ impl OverviewPlan {
             minor_arrows: Vec::new(),
             bars: BTreeMap::new(),
             closed: BTreeMap::new(),
+            bufferings: told_bufferings(run.trace(), story),
         };
 
         let unfolded_steps = plan
@@ -287,6 +290,17 @@ impl OverviewPlan {
         self.section_at(id)
             .filter(|section| section.detail == StepDetail::Folded && id <= section.last)
     }
+}
+
+fn told_bufferings(trace: &Trace, story: &Story) -> BTreeMap<(RecordId, NodeId), RecordId> {
+    let mut found = BTreeMap::new();
+    for clause in story.steps.iter().flat_map(|step| &step.clauses) {
+        let record = trace.record(clause.record);
+        if record.kind == RecordKind::Link {
+            found.insert((record.cause, record.node), clause.record);
+        }
+    }
+    found
 }
 
 fn has_outline(story: &Story, step: &StoryStep) -> bool {

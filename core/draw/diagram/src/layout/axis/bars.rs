@@ -7,6 +7,7 @@ use crate::layout::placement::{Node, Part};
 use crate::scene::geometry::centre;
 use crate::scene::theme::ColourRole;
 use crate::scene::{Rect, Shape, ShapeOwner};
+use crate::select::drawing::Mark;
 use lightcone_trace::RecordId;
 use std::ops::Range;
 
@@ -50,9 +51,12 @@ impl RunRow<'_> {
     }
 
     fn has_marks_in(&self, column: Rect) -> bool {
-        let marks = self.drawing.marks.iter();
-        let mut xs = marks.map(|mark| self.projection.x_of(mark.id));
-        xs.any(|x| (column.x..=column.right()).contains(&x))
+        let marks = &self.drawing.marks;
+        let x_of = |mark: &Mark| self.projection.x_of(mark.id);
+        let first = marks.partition_point(|mark| x_of(mark) < column.x);
+        marks
+            .get(first)
+            .is_some_and(|mark| x_of(mark) <= column.right())
     }
 
     /// The name of a fold is in the middle of its column, or at the top if arrows end in there.

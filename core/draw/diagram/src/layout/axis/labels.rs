@@ -67,6 +67,7 @@ impl RunRow<'_> {
         };
         sketch.chart.keeps_first_gap =
             self.view.is_timeline() && sketch.chart.lanes.array_windows().any(is_wide);
+        sketch.chart.is_playing = self.view.cursor.is_playing;
         // A live run is laid out for each frame, and its arrows would bend back and forth.
         sketch.chart.may_curve = (has_room || is_still && !self.view.is_timeline())
             && lines.len() <= self.painter.per_screen(CURVED_ARROWS_MAX);
@@ -406,11 +407,20 @@ impl RunRow<'_> {
         }
     }
 
-    /// Moves the chips to their places.
+    /// Moves the chips to their places. In a crowded view, one that would hide the head of an arrow becomes an
+    /// ordinary mark on its event.
     pub(super) fn move_chips(&mut self, sketch: &Sketch, placement: &Placement) {
+        let chart = &sketch.chart;
         for (position, spot) in self.spots.iter_mut().enumerate() {
-            if spot.chip.is_some() {
-                spot.at = placement.point_of(&sketch.chart, position);
+            let Some((label, _)) = chart.nodes[position].chip else {
+                continue;
+            };
+            let hides_head = placement.places[label].is_some_and(|place| place.hides_head());
+            if hides_head && chart.may_omit && self.drawing.marks[position].is_attached {
+                spot.chip = None;
+                spot.at = spot.pin.take().unwrap_or((spot.x, spot.at.1));
+            } else {
+                spot.at = placement.point_of(chart, position);
             }
         }
     }

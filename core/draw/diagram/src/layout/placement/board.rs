@@ -68,6 +68,11 @@ impl Place {
     pub(crate) fn is_crossed(&self) -> bool {
         self.price >= CROSSED
     }
+
+    /// Whether a chip here hides the head of an arrow, or worse.
+    pub(crate) fn hides_head(&self) -> bool {
+        self.price >= COLLISION + ON_HEAD
+    }
 }
 
 /// Where everything in a chart is.
@@ -180,6 +185,8 @@ pub(super) struct Board<'a> {
     pub(super) placement: Placement,
     /// Whether all nodes have their positions.
     pub(super) is_final: bool,
+    /// See [`Chart::keeps_first_gap`].
+    pub(super) keeps_first_gap: bool,
     /// For each arrow, whether it is on the board. Until then its path is empty, or a forecast.
     pub(super) has_landed: Vec<bool>,
     inks: FootprintIndex<Ink>,
@@ -206,7 +213,7 @@ pub(super) fn place_by_kind(chart: &Chart, xs: Vec<f32>, end: f32) -> Placement 
     for &chip in &chips {
         board.settle(chip, f32::MAX);
     }
-    if chart.may_curve && !chips.is_empty() {
+    if !chips.is_empty() {
         let without_arrows = board.checkpoint();
         board.add_arrows(false);
         let settle = |&chip: &usize| {
@@ -237,8 +244,18 @@ pub(super) fn place_by_kind(chart: &Chart, xs: Vec<f32>, end: f32) -> Placement 
             Subject::Number(_) | Subject::Note => 3,
         },
     });
-    for label in words {
+    for &label in &words {
         board.settle(label, STRAY);
+    }
+
+    // Once a run stands still, a label that has no room in its first gap may take another.
+    if chart.keeps_first_gap && !chart.is_playing {
+        board.keeps_first_gap = false;
+        for label in words {
+            if chart.labels[label].is_needed() && board.placement.places[label].is_none() {
+                board.settle(label, STRAY);
+            }
+        }
     }
     board.placement
 }
@@ -254,6 +271,7 @@ impl<'a> Board<'a> {
                 places: vec![None; chart.labels.len()],
             },
             is_final: false,
+            keeps_first_gap: chart.keeps_first_gap,
             has_landed: vec![false; chart.arrows.len()],
             inks: FootprintIndex::new(Orientation::Right).ending_at(chart.area.right()),
             walls: Vec::new(),

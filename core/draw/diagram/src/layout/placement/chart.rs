@@ -185,9 +185,11 @@ pub(crate) struct Chart {
     pub(crate) earlier_words: BTreeSet<String>,
     /// Whether its axis is to scale or live, and so cannot promise room.
     pub(crate) may_omit: bool,
-    /// Whether a label keeps to its first arrow, in the first gap between lanes. Otherwise, in a chart that is placed
-    /// again for each frame, it hops as its neighbours come and go.
+    /// Whether a label keeps to its first arrow, in the first gap between lanes. Otherwise, while a run
+    /// plays, it hops as its neighbours come and go.
     pub(crate) keeps_first_gap: bool,
+    /// Whether it is placed again for each frame.
+    pub(crate) is_playing: bool,
     /// Whether an arrow may curve around a mark.
     pub(crate) may_curve: bool,
 }

@@ -104,7 +104,7 @@ impl Board<'_> {
             };
             match label.anchor {
                 Anchor::Arrows(ref arrows) => {
-                    let arrows_max = if self.chart.keeps_first_gap {
+                    let arrows_max = if self.keeps_first_gap {
                         1
                     } else {
                         ARROWS_TRIED
@@ -239,11 +239,7 @@ impl Board<'_> {
         let end = lanes
             .partition_point(|&(y, _)| y < high - STEP_PX)
             .min(lanes.len() - 1);
-        let gaps_max = if self.chart.keeps_first_gap {
-            1
-        } else {
-            GAPS_TRIED
-        };
+        let gaps_max = if self.keeps_first_gap { 1 } else { GAPS_TRIED };
         for crossed in 0..(end + 1).saturating_sub(first).min(gaps_max) {
             let below = if from < to {
                 first + crossed

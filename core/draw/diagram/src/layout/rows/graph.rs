@@ -235,8 +235,8 @@ struct GraphBuilder<'a> {
     rows: &'a [Row],
     offending: Vec<RecordId>,
     is_printed: bool,
-    /// The crosses so far, by the tail of their arrow and the bits of their position.
-    crosses: BTreeMap<(usize, u32), usize>,
+    /// The crosses so far, by the tail and the label of their arrow, and the bits of their position.
+    crosses: BTreeMap<(usize, String, u32), usize>,
     graph: Graph,
     by_key: BTreeMap<NodeKey, usize>,
 }
@@ -522,7 +522,7 @@ impl GraphBuilder<'_> {
         }
 
         // The copies of a multicast that end at one edge of a partition share a line and a cross.
-        let place = (tail, x.to_bits());
+        let place = (tail, line.label.clone(), x.to_bits());
         let head = match self.crosses.get(&place) {
             Some(&shared) if !self.drawing.is_cited(loss) => {
                 line.label.clear();
@@ -641,9 +641,7 @@ impl GraphBuilder<'_> {
         if let Some(&strip) = self.by_key.get(&(id, Slot::Network)) {
             return Some(strip);
         }
-        let first_mark = drawing.marks.first().map_or(RecordId::MAX, |mark| mark.id);
-        let first_step = self.rows[0].event.unwrap_or(RecordId::MAX);
-        if id < drawing.records.start || id < first_mark.min(first_step) {
+        if id < drawing.records.start || drawing.is_in_start_up(id) {
             return None;
         }
         Some(self.add_point((id, Slot::Lane(lane)), lane))

@@ -5,6 +5,7 @@
 
 use crate::layout::axis::{Draft, FOLD_PX};
 use crate::layout::painter::{CHIP_GAP, Font, MARK_SPACING};
+use crate::layout::placement::{Anchor, Need};
 use crate::layout::view::DiagramView;
 use crate::scene::geometry::Orientation;
 use crate::select::times::{Axis, Times};
@@ -173,7 +174,7 @@ fn add_marks(items: &mut [Item], draft: &Draft, view: &DiagramView) {
     }
 }
 
-/// Ties the end of each arrow, box and fold to its start. Returns the items at both ends of each arrow.
+/// Ties the end of each arrow, box, named band and fold to its start. Returns the items at both ends of each arrow.
 pub(super) fn add_distances(items: &mut [Item], draft: &Draft) -> Vec<Option<[usize; 2]>> {
     let mut keep_apart = |ids: [Option<RecordId>; 2], px: f32| {
         let [from, to] = ids.map(|id| position_of(items, id?));
@@ -192,7 +193,14 @@ pub(super) fn add_distances(items: &mut [Item], draft: &Draft) -> Vec<Option<[us
         folds.map(|(records, _)| keep_apart([records.start, records.end - 1].map(Some), FOLD_PX));
     let folds = Vec::from_iter(folds.flatten());
 
+    // The word of a state may stand beside its band, but that has to be seen too.
     let Draft { sketch, .. } = draft;
+    for label in &sketch.chart.labels {
+        if let (Anchor::Band(band), Need::Needed) = (&label.anchor, label.need) {
+            keep_apart(band.span.map(|node| sketch.records[node?]), SLANT_PX);
+        }
+    }
+
     let arrows = sketch.chart.arrows.iter();
     let ends = arrows.map(|arrow| [arrow.tail, arrow.head].map(|node| sketch.records[node]));
     let ends = Vec::from_iter(ends.map(|ids| keep_apart(ids, SLANT_PX)));

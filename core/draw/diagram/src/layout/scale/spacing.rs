@@ -558,17 +558,19 @@ impl Spacing {
         has_room.then_some(scaled)
     }
 
-    /// Restores the least distance between the marks of each lane, after the axis has shrunk.
+    /// Restores the room of the marks and chips on each lane, after the axis has shrunk.
     fn keep_marks_apart(&self, positions: &mut [f32]) {
-        let mut least = vec![0.0_f32; self.first_tracks.len()];
+        let mut edges = vec![f32::MIN; self.first_tracks.len()];
         let mut host_px = 0.0;
         for (item, px) in self.items.iter().zip(positions) {
             if item.is_attached {
                 *px = px.max(host_px);
             } else if !item.lanes.is_empty() {
-                let lanes = &mut least[item.lanes.clone()];
-                *px = lanes.iter().fold(*px, |px, least| px.max(*least));
-                lanes.fill(*px + MARK_SPACING);
+                let lanes = &mut edges[item.lanes.clone()];
+                *px = lanes
+                    .iter()
+                    .fold(*px, |px, edge| px.max(edge + item.half_width));
+                lanes.fill(*px + item.half_width + item.trail);
                 host_px = *px;
             }
         }
@@ -789,6 +791,7 @@ impl PassState<'_> {
             for &node in leading.iter().filter_map(|item| item.nodes.first()) {
                 start = start.max(self.sweep.demand(node, earliest));
             }
+            start = (leading.iter()).fold(start, |start, item| self.within_row(item, start));
         }
 
         let (mut previous, mut last) = (start, f32::MIN);
@@ -850,7 +853,7 @@ impl PassState<'_> {
         let mut px = self.within_row(item, earliest.max(self.least_position(item)));
         if let Some(&node) = item.nodes.first()
             && self.spacing.is_wrapped
-            && item.trail + item.box_px > 0.0
+            && (item.trail + item.box_px > 0.0 || item.half_width > MARK_SPACING / 2.0)
         {
             let pushed = self.sweep.demand(node, px);
             px = self.within_row(item, pushed);

@@ -46,7 +46,7 @@ impl Drawing<'_> {
     pub(super) fn select_arrows(&mut self) {
         let index = self.index;
         let frame_hint = Rc::new(MessageHint::new(Hue::Grey).saying(&[]).faint());
-        let bufferings = self.told_bufferings();
+        let bufferings = self.plan.map(|plan| &plan.bufferings);
         for arrow in self.arrows_in_range() {
             if index.excludes(arrow.origin) || index.excludes(arrow.end) {
                 continue;
@@ -76,7 +76,7 @@ impl Drawing<'_> {
             };
             let start = self.start_of(arrow);
             let end = self.trace.record(arrow.end);
-            let arrival = match bufferings.get(&(arrow.origin, end.node)) {
+            let arrival = match bufferings.and_then(|all| all.get(&(arrow.origin, end.node))) {
                 Some(&id) if end.kind != RecordKind::Drop && (start..arrow.end).contains(&id) => {
                     Some(EarlyArrival::Buffered(id))
                 }
@@ -127,17 +127,21 @@ impl Drawing<'_> {
     pub(crate) fn ends_in_foreign_box(&self, drawn: &Transmission) -> bool {
         let end = drawn.arrow.end;
         let starts = self.bands_among(drawn.lanes[1], &(end..end + 1));
-        let earlier = starts.first().filter(|start| start.record < end);
-        let band = earlier.and_then(|start| start.band.as_deref());
-        band.is_some_and(|band| band.shape == BandShape::Solid)
+        let Some(start) = starts.first().filter(|start| start.record < end) else {
+            return false;
+        };
+        (start.band.as_deref()).is_some_and(|band| band.shape == BandShape::Solid)
             && !drawn.arrow.link
-            && !self.answers_receiver(drawn)
+            && !self.answers_receiver(drawn, start.record)
     }
 
-    fn answers_receiver(&self, drawn: &Transmission) -> bool {
+    /// Whether a message answers one that its receiver has sent `since` a record. A request that
+    /// follows the end of the last transaction does not.
+    fn answers_receiver(&self, drawn: &Transmission, since: RecordId) -> bool {
         let trigger = trigger_of(self.trace, drawn.arrow.origin);
         let question = trigger.map(|id| self.trace.message(self.trace.record(id).message));
-        question.is_some_and(|question| question.from == self.trace.record(drawn.arrow.end).node)
+        let receiver = self.trace.record(drawn.arrow.end).node;
+        question.is_some_and(|question| question.from == receiver && question.send >= since)
     }
 
     fn receiver_of(&self, arrow: Arrow) -> Option<NodeId> {

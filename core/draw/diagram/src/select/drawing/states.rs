@@ -7,6 +7,9 @@ use lightcone_trace::hints::{BandHint, BandShape, Hue};
 use lightcone_trace::{RecordId, RecordKind};
 use std::sync::Arc;
 
+/// The number of changes after a drawing's records among which a lane looks for its next word.
+const LOOKAHEAD_STATES: usize = 8;
+
 /// A change of a lane's band.
 #[derive(Clone, Debug)]
 pub(crate) struct State {
@@ -23,6 +26,14 @@ pub(crate) struct State {
 impl State {
     fn look(&self) -> Option<(Hue, BandShape)> {
         self.band.as_deref().map(|band| (band.hue, band.shape))
+    }
+
+    /// "Waits" is not written just before "Waits for c1".
+    fn leave_word_to(&mut self, next: &State) {
+        let rest = next.word.strip_prefix(&self.word);
+        if self.look() == next.look() && rest.is_some_and(|rest| rest.starts_with(' ')) {
+            self.word.clear();
+        }
     }
 }
 
@@ -51,7 +62,8 @@ impl Drawing<'_> {
                 Some(_) => previous.mark == state.mark,
                 None => previous.record == state.record,
             });
-            if self.is_in_start_up(&state) {
+            // Rows open with a lane's last state from the start-up, and so does their drawing along an axis.
+            if self.selection.wants_rows && self.is_in_start_up(state.record) {
                 states.clear();
             }
             let is_box = state
@@ -62,26 +74,31 @@ impl Drawing<'_> {
                     if previous.word == state.word {
                         continue;
                     }
-                    // "Waits" is not written just before "Waits for c1".
-                    if state.word.starts_with(&format!("{} ", previous.word)) {
-                        previous.word.clear();
-                    }
+                    previous.leave_word_to(&state);
                 }
                 _ => {}
             }
             states.push(state);
         }
+
+        // The next state may lie in a figure's next row, or beyond the edge of the screen.
+        let later = self.records.end..self.selection.records.end.min(self.trace.len());
+        if let Some(last) = states.last_mut().filter(|_| !later.is_empty()) {
+            let starts = self.bands_among(lane, &later).iter().take(LOOKAHEAD_STATES);
+            let mut later = starts.map(|start| self.state_from(start, lane));
+            if let Some(next) = later.find(|next| next.word != last.word) {
+                last.leave_word_to(&next);
+            }
+        }
         states
     }
 
-    /// Whether a state begins before all that the rows tell. They show only the last such state of a
-    /// lane, and so does the same drawing along an axis.
-    fn is_in_start_up(&self, state: &State) -> bool {
+    /// Whether a record comes before the first step and the first mark, and lies in no fold.
+    pub(crate) fn is_in_start_up(&self, id: RecordId) -> bool {
         let first_step = self.selection.excerpt.events.first();
-        self.selection.wants_rows
-            && first_step.is_some_and(|step| state.record < step.id)
-            && self.marks.first().is_none_or(|mark| state.record < mark.id)
-            && self.start_of_fold(state.record).is_none()
+        first_step.is_none_or(|step| id < step.id)
+            && self.marks.first().is_none_or(|mark| id < mark.id)
+            && self.start_of_fold(id).is_none()
     }
 
     fn state_from(&self, start: &BandStart, lane: usize) -> State {

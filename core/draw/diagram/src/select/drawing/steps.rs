@@ -4,8 +4,7 @@ use super::{Drawing, Mark};
 use crate::select::steps::KeyEvent;
 use lightcone_spec::ClockLabels;
 use lightcone_trace::causality::step_input;
-use lightcone_trace::{Action, NodeId, RecordId, RecordKind, Trace};
-use std::collections::BTreeMap;
+use lightcone_trace::{Action, RecordId, RecordKind, Trace};
 
 impl Drawing<'_> {
     /// Whether an author has chosen the steps.
@@ -99,24 +98,6 @@ impl Drawing<'_> {
                 && episode.is_some_and(|episode| episode.request.is_none())
         };
         self.lanes.all[mark.lane].is_group && mark.step.clone().any(is_unasked)
-    }
-
-    /// The records at which a step says that a link layer buffers a message, by its send and receiver.
-    pub(super) fn told_bufferings(&self) -> BTreeMap<(RecordId, NodeId), RecordId> {
-        let story = self.selection.story();
-        let mut found = BTreeMap::new();
-        if self.plan.is_none() {
-            return found;
-        }
-        // The story may go on beyond what has been played.
-        let clauses = story.steps.iter().flat_map(|step| &step.clauses);
-        for clause in clauses.filter(|clause| clause.record < self.records.end) {
-            let record = self.trace.record(clause.record);
-            if record.kind == RecordKind::Link {
-                found.insert((record.cause, record.node), clause.record);
-            }
-        }
-        found
     }
 }
 
