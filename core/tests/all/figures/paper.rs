@@ -394,3 +394,27 @@ fn steps_use_the_names_of_events() {
     assert!(text.contains("Event a1: P1 sends m"), "{text}");
     assert!(text.contains("Event b1: P2 receives"), "{text}");
 }
+
+/// Labels that have no room would each search among all the others, for minutes.
+#[test]
+fn a_very_long_run_takes_many_rows_on_paper_and_drops_its_labels_on_a_slide() {
+    let requests = (0..110).map(|i| format!("p1 produce orders m{i}\nw1 consume orders\n"));
+    let script = format!("lab queue\n{}", String::from_iter(requests));
+    let run = run(compile(&script, None).unwrap().scenario);
+    let index = DiagramIndex::of(&run);
+    let labels = |size| {
+        let request = FigureRequest {
+            orientation: Some(Orientation::Right),
+            ..FigureRequest::story(FigureSize::Preset(size), None)
+        };
+        let view = fit_figure(&run, &index, &Choices::of(&run, &index), request);
+        let scene = RunFigure::new(&run, &index, &view, &run.frame(), None).scene;
+        // An arrow that wraps may have its label in both rows.
+        let mut texts = std::collections::BTreeSet::from_iter(scene_texts(&scene));
+        texts.retain(|text| text.starts_with("produce m"));
+        (view.rows, texts.len())
+    };
+    let (rows, on_paper) = labels(FigurePreset::Page);
+    assert!(rows > 40, "{rows}");
+    assert_eq!([on_paper, labels(FigurePreset::Slide).1], [110, 0]);
+}

@@ -36,8 +36,10 @@ const CROWDED_SLIDE_ZOOMS: [f32; 5] = [1.15, 1.3, 1.5, 1.75, 2.0];
 const CAPTION_PX: [f32; 2] = [26.0, 21.0];
 /// A figure whose range the user has chosen wraps onto at most this many rows.
 const ROWS_MAX: u8 = 40;
-/// A figure rather takes many pages than drops a clock.
-const CLOCK_ROWS_MAX: u8 = 250;
+/// A figure for paper rather takes many pages than drops its words.
+const PAPER_ROWS_MAX: u8 = 250;
+/// With more rows, a figure takes several pages anyway, and a search for its best spacing many seconds.
+const SEARCHED_ROWS_MAX: u8 = 20;
 /// The most canvases that are tried, from the first that seems to fit.
 const CANVASES_TRIED_MAX: usize = 16;
 /// The most rows that a figure adds to the first of those.
@@ -284,6 +286,9 @@ impl<'a> Fitter<'a> {
         let Some(first) = self.first_fitting(&all) else {
             return self.clone().fit_story_axis(usual[usual.len() - 1]);
         };
+        if all[first].rows > SEARCHED_ROWS_MAX {
+            return self.clone().fit_many_rows(all[first]);
+        }
         let is_slide = self.request.size == FigureSize::Preset(FigurePreset::Slide);
         let mut views = Vec::new();
         let is_near = |canvas: &&Canvas| canvas.rows <= all[first].rows + FURTHER_ROWS_MAX;
@@ -454,6 +459,8 @@ impl<'a> Fitter<'a> {
         one_row.set_height();
         let mut spacing = one_row.spacing();
         let lanes = self.lanes();
+        // A run that needs more than the most rows is not placed to its end.
+        let rows_max = canvases.iter().map(|canvas| canvas.rows).max()?;
         // The last canvas with the length that it has needed. More rows of its width need the same.
         let mut known: Option<(Canvas, f32)> = None;
         canvases.iter().position(|&canvas| {
@@ -468,7 +475,7 @@ impl<'a> Fitter<'a> {
                 (other.width, other.label_room) == (canvas.width, canvas.label_room)
             };
             let length = known.filter(is_alike).map_or_else(
-                || spacing.length_min(canvas.label_room),
+                || spacing.length_min(canvas.label_room, row * f32::from(rows_max)),
                 |(_, length)| length,
             );
             known = Some((canvas, length));
@@ -485,12 +492,8 @@ impl<'a> Fitter<'a> {
         let mut canvases = self.canvases();
         let largest = canvases[canvases.len() - 1];
         if self.request.paper_preset().is_some() {
-            let rows_max = if self.has_clocks() {
-                CLOCK_ROWS_MAX
-            } else {
-                ROWS_MAX
-            };
-            canvases.extend((largest.rows + 1..=rows_max).map(|rows| Canvas { rows, ..largest }));
+            let rows = largest.rows + 1..=PAPER_ROWS_MAX;
+            canvases.extend(rows.map(|rows| Canvas { rows, ..largest }));
         }
         // A slide cannot grow, so its type shrinks before a clock is dropped. A user who has fixed the
         // direction keeps the type's size, and is told about the clocks.
@@ -514,8 +517,8 @@ impl<'a> Fitter<'a> {
 
         let lanes = self.lanes();
         if self.request.size == FigureSize::Growing && self.has_clocks() {
-            let missing =
-                spacing.length_min(LabelRoom::Tight) * 1.05 - axis_length(&lanes, &self.view);
+            let missing = spacing.length_min(LabelRoom::Tight, f32::MAX) * 1.05
+                - axis_length(&lanes, &self.view);
             self.grow_axis(missing.max(0.0));
         }
         let row = axis_length(&lanes, &self.view);
@@ -524,6 +527,19 @@ impl<'a> Fitter<'a> {
         let scale = spacing
             .fit(length)
             .unwrap_or_else(|| spacing.overflow(length, LabelRoom::Tight, 1.0));
+        self.view.with_scale(&scale)
+    }
+
+    /// Spaces the axis in one pass, and takes as many rows as that needs.
+    fn fit_many_rows(mut self, canvas: Canvas) -> DiagramView {
+        self.view.rows = canvas.rows;
+        self.set_height();
+        let row = axis_length(&self.lanes(), &self.view);
+        let mut spacing = self.spacing();
+        spacing.set_rows(row, true);
+        let scale = spacing.in_whole_rows(canvas.label_room);
+        self.view.rows = (scale.length() as f32 / row).round() as u8;
+        self.set_height();
         self.view.with_scale(&scale)
     }
 

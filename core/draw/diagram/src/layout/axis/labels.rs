@@ -19,6 +19,8 @@ use std::ops::Range;
 const ANNOTATED_MARKS_MAX: usize = 500;
 /// With more arrows than this on a screen, all stay straight, since curves would only add to the clutter.
 const CURVED_ARROWS_MAX: usize = 120;
+/// An axis that is drawn shorter by more than this factor no longer has the room that it has made for labels.
+const COMPRESSION_MAX: f32 = 2.0;
 /// A band that began before the picture must show this much to need its word.
 const CUT_OFF_BAND_PX: f32 = 110.0;
 /// The price of leaving out what the lab says about an event, in a run without steps.
@@ -53,10 +55,9 @@ impl RunRow<'_> {
         let mut sketch = Sketch::new(&self.painter, &has_bands);
         let has_room = self.projection.scale.is_some() && !self.view.is_timeline();
         let is_still = self.view.cursor.now_us.is_none() || self.times.is_only_order();
-        let is_squeezed = self
-            .projection
-            .scale
-            .is_some_and(|scale| scale.squeezed_for.is_some());
+        let is_squeezed = self.projection.scale.is_some_and(|scale| {
+            scale.squeezed_for.is_some() || self.projection.compression() > COMPRESSION_MAX
+        });
         sketch.chart.may_omit = (!has_room || is_squeezed) && !self.is_draft;
         sketch.chart.earlier_words = earlier_words;
         sketch.is_wrapped = self.view.rows > 1;

@@ -69,6 +69,11 @@ impl<'a> Projection<'a> {
         }
     }
 
+    /// How many pixels of the scale one pixel of the row has. Without a scale, this has no meaning.
+    pub(super) fn compression(&self) -> f32 {
+        (self.to - self.from) as f32 / self.width
+    }
+
     fn to_screen(&self, at: f64) -> f32 {
         self.left + ((at - self.from) / (self.to - self.from) * f64::from(self.width)) as f32
     }

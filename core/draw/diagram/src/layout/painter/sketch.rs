@@ -190,6 +190,7 @@ impl Sketch {
             }
         }
 
+        chart.limit_crowding();
         let placement = place_among(chart, xs, chart.area.right());
         for (line, path) in lines.iter_mut().zip(&placement.paths) {
             line.set_path(path);

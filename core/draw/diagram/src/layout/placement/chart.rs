@@ -12,6 +12,9 @@ use std::ops::Range;
 /// room for the inner loop's label.
 const NESTING_PX: [f32; 2] = [36.0, 90.0];
 
+/// How many times their room the labels of a chart may need, before none of them looks for a place.
+const CROWDING_MAX: f32 = 2.0;
+
 /// What a piece of a node keeps away.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Part {
@@ -222,6 +225,19 @@ impl Chart {
                 other.head < head && self.nodes[other.tail].y == self.nodes[tail].y
             });
             loops[outer].swing += swing.signum() * nesting_px * inner.count() as f32;
+        }
+    }
+
+    /// Leaves out all labels but the chips, if they need far more room than there is. Each would search among
+    /// all the others in vain, which takes minutes for a long run on a slide.
+    pub(crate) fn limit_crowding(&mut self) {
+        let forms = self.labels.iter().filter_map(|label| label.forms.first());
+        let needed: f32 = forms.map(|form| form.size.0 * form.size.1).sum();
+        if needed > CROWDING_MAX * self.area.w * self.area.h {
+            self.may_omit = true;
+            for label in self.labels.iter_mut().filter(|label| !label.is_chip()) {
+                label.forms.clear();
+            }
         }
     }
 

@@ -260,9 +260,9 @@ impl Spacing {
         forms.map(|form| form.size.0 + form.size.1).sum()
     }
 
-    /// The shortest length in which everything has its room.
-    pub(crate) fn length_min(&self, label_room: LabelRoom) -> f32 {
-        self.place(label_room.shortest(), f32::MAX).length
+    /// The shortest length in which everything has its room, or else some length above `length_max`.
+    pub(crate) fn length_min(&self, label_room: LabelRoom, length_max: f32) -> f32 {
+        self.place(label_room.shortest(), length_max).length
     }
 
     /// Whether one row has at least this room for labels. More room can be shorter, where it saves a later
@@ -272,7 +272,7 @@ impl Spacing {
             .into_iter()
             .rev()
             .skip_while(|room| *room != least);
-        rooms.any(|room| self.place(room.shortest(), length).length <= length)
+        rooms.any(|room| self.length_min(room, length) <= length)
     }
 
     /// The time that the intervals take whose width follows from their duration.
@@ -609,6 +609,15 @@ impl Spacing {
     pub(crate) fn overflow(&self, length: f32, label_room: LabelRoom, slack: f32) -> AxisScale {
         let shortest = self.place(label_room.shortest(), f32::MAX);
         self.scale_of(&self.add_time(&shortest, shortest.length * slack), length)
+    }
+
+    /// The shortest scale, extended to the end of its last row.
+    pub(crate) fn in_whole_rows(&self, label_room: LabelRoom) -> AxisScale {
+        let shortest = self.place(label_room.shortest(), f32::MAX);
+        self.scale_of(
+            &shortest,
+            (shortest.length / self.row_px).ceil() * self.row_px,
+        )
     }
 
     /// A scale within a length that is too short for the labels, with the number that then find no room.
