@@ -73,6 +73,7 @@ use lightcone_diagram::{self as diagram, DiagramIndex};
 use lightcone_engine::Run;
 use lightcone_protocol::Lab;
 use lightcone_scenario::{Labs, Scenario};
+use lightcone_script::CompiledScript;
 use lightcone_trace::frame::Frame;
 
 pub struct Session {
@@ -86,6 +87,14 @@ impl Session {
     /// instead, where the next line would go.
     pub fn new(labs: Labs, scenario: Scenario) -> Session {
         Session::from_run(labs, Run::new(scenario))
+    }
+
+    /// Like [`Session::new`], without compiling the script a second time.
+    pub fn of_script(labs: Labs, script: CompiledScript) -> Session {
+        let mut session = Session::new(labs, script.scenario.clone());
+        let key = session.run_key();
+        session.document.script.set_compiled(key, script);
+        session
     }
 
     /// Opens a scenario that a program defines, which may ask to run until the system has settled.

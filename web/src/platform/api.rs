@@ -219,15 +219,14 @@ fn act(session: &mut Session, action: JsValue) -> Result<(), JsValue> {
 #[split_point("tools")]
 fn load_scenario(session: &mut Session, scenario: JsValue) -> Result<(), JsValue> {
     let text = to_json_text(&scenario)?;
-    let scenario = if scenario.is_string() && may_be_script(BUILT_IN, &text) {
-        lightcone_script::compile(BUILT_IN, &text, None)
-            .map_err(|e| js_error(&e))?
-            .scenario
+    let next = if scenario.is_string() && may_be_script(BUILT_IN, &text) {
+        let script = lightcone_script::compile(BUILT_IN, &text, None).map_err(|e| js_error(&e))?;
+        Session::of_script(BUILT_IN, script)
     } else {
-        lightcone_labs::parse(&text).map_err(|e| js_error(&e))?
+        let scenario = lightcone_labs::parse(&text).map_err(|e| js_error(&e))?;
+        Session::new(BUILT_IN, scenario)
     };
 
-    let next = Session::new(BUILT_IN, scenario);
     let label = format!("open {}", next.title());
     session.replace(next, label);
     session.player.playback.pause();

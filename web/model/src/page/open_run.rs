@@ -100,14 +100,9 @@ impl Page {
         }
         match compile(self.labs(), text, None) {
             Ok(compiled) => {
-                self.open_session(Session::new(self.labs(), compiled.scenario));
-                self.notices.add_warnings(
-                    compiled
-                        .notes
-                        .iter()
-                        .map(|note| to_sentence(note))
-                        .collect(),
-                );
+                let notes = Vec::from_iter(compiled.notes.iter().map(|note| to_sentence(note)));
+                self.open_session(Session::of_script(self.labs(), compiled));
+                self.notices.add_warnings(notes);
             }
             Err(error) => {
                 self.notices

@@ -45,9 +45,14 @@ impl ScriptState {
         self.edited == Some(key)
     }
 
-    pub(super) fn set_edited(&mut self, key: RunKey, compiled: CompiledScript) {
+    /// Notes the script that has given a run.
+    pub(in crate::session) fn set_compiled(&mut self, key: RunKey, compiled: CompiledScript) {
         self.cache.replace(Some((key, Ok(Rc::new(compiled)))));
         self.synced = Some(key);
+    }
+
+    pub(super) fn set_edited(&mut self, key: RunKey, compiled: CompiledScript) {
+        self.set_compiled(key, compiled);
         self.edited = Some(key);
     }
 
