@@ -421,6 +421,64 @@ fn a_rewritten_sentence_survives_another_action_and_another_delay() {
 }
 
 #[test]
+fn two_sentences_on_one_event_are_both_shown() {
+    let mut tab = written("P1 send P2 tea");
+    let mut file = tab.scenario();
+    let remark = |says| serde_json::json!({"event": "\"P1\" boot", "says": says});
+    file["remarks"] = serde_json::json!([remark("One."), remark("Two.")]);
+    tab.run(Command::OpenText(file.to_string()));
+    assert_eq!(sentences(&tab)[0], "One. Two.", "{}", tab.notice());
+}
+
+#[test]
+fn notes_in_a_run_without_steps_are_listed_as_lost() {
+    let lost_notes = |script| {
+        let mut tab = written(script);
+        let mut file = tab.scenario();
+        file["remarks"] = serde_json::json!([{"event": "\"P1\" boot", "notes": "Ask."}]);
+        tab.run(Command::OpenText(file.to_string()));
+        Vec::from_iter(
+            lost_texts(&tab.session())
+                .into_iter()
+                .map(|lost| lost.notes),
+        )
+    };
+    assert_eq!(lost_notes("lab vector-clocks"), ["Ask."]);
+    assert_eq!(lost_notes("P1 send P2 tea"), [""; 0]);
+}
+
+#[test]
+fn a_change_to_a_message_does_not_move_to_another_of_the_same_queue() {
+    let mut tab = written(
+        "lab queue
+        b3 leave
+        w2 consume orders any
+        w1 consume orders any
+        when b2 send Empty to w1: delay it by 60
+        when b2 receive Consume orders + 20: p1 produce orders hello any
+        when b1 send Produce hello to b2: duplicate it
+        when b2 timeout disk + 4.807: w2 consume orders any
+        when b1 send Stored orders to b2: drop it
+        when b2 send Copy orders to b1: duplicate it
+        b3 leave",
+    );
+    let sends = records(&tab, "send");
+    let messages = sends
+        .iter()
+        .filter(|send| send["node"] == "w2")
+        .map(|send| &send["messages"][0]);
+    let request = messages
+        .filter(|message| message["to"] == "b3")
+        .next_back()
+        .unwrap();
+    tab.run(Command::ChangeSentMessage(
+        record_id(request),
+        MessageChange::Drop,
+    ));
+    assert_contains(&tab.notice(), "drops 1 action: “duplicate Copy (orders)");
+}
+
+#[test]
 fn a_text_without_its_event_is_kept_until_the_user_moves_it() {
     let mut tab = written("P1 local\n> First.\nP1 local\nP1 send P2 tea");
     edit(&mut tab, "local", CommandEdit::Remove);
