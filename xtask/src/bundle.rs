@@ -141,7 +141,8 @@ impl Bundler<'_> {
                 Ok(String::new())
             }
             "css" => {
-                let file = write_with_hash(self.site, &source, join_imports(&source)?.as_bytes())?;
+                let styles = self.finish_text(join_imports(&source)?, "css")?;
+                let file = write_with_hash(self.site, &source, styles.as_bytes())?;
                 Ok(format!("<link rel=\"stylesheet\" href=\"./{file}\">"))
             }
             "icon" => {

@@ -1,7 +1,9 @@
 //! `cargo xtask dist`: the optimised static site.
 
 use crate::bundle::{self, BuildKind};
-use crate::process::{Failure, command, on_path, output, refuse_arguments, run as run_command};
+use crate::process::{
+    Failure, command, on_path, output, refuse_arguments, run as run_command, target_folder,
+};
 use crate::tools::install::Entry;
 use crate::tools::node;
 use crate::tools::programs::WASM_BINDGEN;
@@ -11,6 +13,8 @@ use std::process::{Command, ExitCode};
 
 /// The version of the npm package with wasm-opt, and the minimum version accepted from PATH.
 const BINARYEN: (&str, u32) = ("132.0.0", 132);
+
+const ESBUILD_VERSION: &str = "0.28.2";
 
 /// The features that the page is compiled with, without which wasm-opt rejects the file. `--all-features`
 /// would rewrite imports into types that browsers reject.
@@ -165,18 +169,45 @@ fn wasm_opt(root: &Path) -> Result<Option<Command>, String> {
             return Ok(Some(command(root, &found, &[])));
         }
     }
+    npm_program(root, "binaryen", BINARYEN.0, "wasm-opt")
+}
+
+/// A style sheet or a script without its comments and indentation. `language` is `css` or `js`. Without
+/// Node, the text stays as it is.
+pub(crate) fn minify(root: &Path, text: String, language: &str) -> Result<String, String> {
+    let Some(mut esbuild) = npm_program(root, "esbuild", ESBUILD_VERSION, "esbuild")? else {
+        return Ok(text);
+    };
+    let file = target_folder(root).join(format!("minified.{language}"));
+    files::write(&file, text)?;
+    esbuild
+        .args([
+            "--minify-whitespace",
+            "--allow-overwrite",
+            "--log-level=warning",
+        ])
+        .arg(format!("--outfile={}", file.display()))
+        .arg(&file);
+    run_command(&mut esbuild)?;
+    files::read_text(&file)
+}
+
+/// A program of an npm package, which is installed in the tool cache. `None` without Node.
+fn npm_program(
+    root: &Path,
+    package: &str,
+    version: &str,
+    program: &str,
+) -> Result<Option<Command>, String> {
     if !node::present(root) {
         return Ok(None);
     }
-    let inside = Path::new("node_modules")
-        .join("binaryen")
-        .join("bin")
-        .join("wasm-opt");
-    let script = Entry::new("binaryen", BINARYEN.0)?.install_file(inside, |to| {
-        println!("wasm-opt is missing: installing the npm package binaryen in the cache.");
-        let package = format!("binaryen@{}", BINARYEN.0);
-        let args = ["install", "--no-audit", "--no-fund", "--no-save", &package];
-        let mut npm = node::npm(to, &args);
+    let inside = PathBuf::from_iter(["node_modules", package, "bin", program]);
+    let script = Entry::new(package, version)?.install_file(inside, |to| {
+        println!("{program} is missing: installing the npm package {package} in the cache.");
+        let mut npm = node::npm(to, &["install", "--no-audit", "--no-fund", "--no-save"]);
+        // esbuild's script would replace the file that Node is to run by a binary.
+        npm.args(["--ignore-scripts", &format!("{package}@{version}")]);
         // Without this npm looks for a package.json in the folders above.
         npm.arg("--prefix").arg(to);
         run_command(&mut npm)

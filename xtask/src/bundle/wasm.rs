@@ -71,6 +71,7 @@ impl Bundler<'_> {
             files::write(&stamp, input)?;
         }
         js += &files::read_text(&out.join(format!("{bin}.js")))?;
+        let js = self.finish_text(js, "js")?;
         let wasm = self.finish_module(&out.join(format!("{bin}_bg.wasm")))?;
         let print = fingerprint(&[&wasm, js.as_bytes()]);
         let wasm_name = format!("{bin}-{print}_bg.wasm");
@@ -151,6 +152,14 @@ impl Bundler<'_> {
         Ok(format!(
             "{loader}\nconst lightconeParts = createPartLoader({{\n{entries}}});\n\n"
         ))
+    }
+
+    /// A style sheet or a script as the site has it.
+    pub(super) fn finish_text(self, text: String, language: &str) -> Result<String, String> {
+        match self.kind {
+            BuildKind::Release => dist::minify(self.root, text, language),
+            BuildKind::Dev | BuildKind::Test => Ok(text),
+        }
     }
 
     /// The module as the site has it.
