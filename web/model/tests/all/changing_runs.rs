@@ -463,19 +463,16 @@ fn a_change_to_a_message_does_not_move_to_another_of_the_same_queue() {
         b3 leave",
     );
     let sends = records(&tab, "send");
-    let messages = sends
+    let mut messages = sends
         .iter()
         .filter(|send| send["node"] == "w2")
         .map(|send| &send["messages"][0]);
-    let request = messages
-        .filter(|message| message["to"] == "b3")
-        .next_back()
-        .unwrap();
+    let request = messages.rfind(|message| message["to"] == "b3").unwrap();
     tab.run(Command::ChangeSentMessage(
         record_id(request),
         MessageChange::Drop,
     ));
-    assert_contains(&tab.notice(), "drops 1 action: “duplicate Copy (orders)");
+    assert_contains(tab.notice(), "drops 1 action: “duplicate Copy (orders)");
 }
 
 #[test]
