@@ -9,6 +9,7 @@ mod coverage;
 mod late_messages;
 mod limits;
 mod search;
+mod single_crash;
 mod single_loss;
 mod swarm;
 pub mod systematic;

@@ -6,7 +6,7 @@
 use super::coverage::{Coverage, CoverageCollector};
 use super::{
     FailingRun, Limits, adversary, check_settled_run, is_outside_assumptions, late_messages, pick,
-    random_scenario, scenario_variant, single_loss, swarm, without_chosen_order,
+    random_scenario, scenario_variant, single_crash, single_loss, swarm, without_chosen_order,
 };
 use crate::{Run, run};
 use adversary::StartingPoint;
@@ -26,6 +26,8 @@ const CORPUS_MAX: usize = 64;
 const SINGLE_LOSS_PERIOD: u64 = 10;
 /// For a program, one run in this many looks for late messages.
 const LATE_MESSAGE_PERIOD: u64 = 8;
+/// For a program, one run in this many has just one crash.
+const SINGLE_CRASH_PERIOD: u64 = 8;
 /// Percentage of runs that continue a kept run. Coverage soon stops growing, and the same few runs
 /// would then take up the search.
 const CORPUS_PERCENT: u64 = 25;
@@ -181,6 +183,7 @@ impl Search {
         if let Some(run) = self
             .single_loss_run(number)
             .or_else(|| self.late_message_run(number))
+            .or_else(|| self.single_crash_run(number))
         {
             return run;
         }
@@ -284,6 +287,29 @@ impl Search {
         );
         let late = late_messages::choose(&scenario, scenario.until_us, &self.limits, rng)?;
         late.is_suspicious().then(|| run(late.scenario))
+    }
+
+    /// Plays a program's first scenario with one crash, a later one each time. It takes turns with
+    /// the settings of the other scenarios.
+    fn single_crash_run(&self, number: u64) -> Option<Run> {
+        self.base.lab.spec().program?;
+        // The other strategies take odd numbers.
+        if self.is_unguided || number % SINGLE_CRASH_PERIOD != SINGLE_CRASH_PERIOD - 2 {
+            return None;
+        }
+        let first = self.builtin_scenarios.first()?;
+        let mut setups = Vec::new();
+        for other in &self.builtin_scenarios {
+            if !setups.contains(&&other.setup) && has_same_processes(other, first) {
+                setups.push(&other.setup);
+            }
+        }
+        let turn = usize::try_from(number / SINGLE_CRASH_PERIOD).ok()?;
+        let scenario = Scenario {
+            setup: setups[turn % setups.len()].clone(),
+            ..first.clone()
+        };
+        single_crash::run_with_single_crash(scenario, turn / setups.len(), &self.limits)
     }
 
     /// Merges a batch's results, given in any order. Returns the first failing run.
